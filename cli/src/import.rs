@@ -51,9 +51,9 @@ fn read(mut lines: Lines) -> Result<Imported, String> {
 
 fn in_words(outcome: &Imported) -> String {
     let mut out = format!(
-        "a trace of the kind {}, {} observations\n",
+        "a trace of the kind {}, {}\n",
         outcome.kind.name(),
-        outcome.observations
+        crate::check::counted(outcome.observations as usize, "observation")
     );
     if let Some(replay) = &outcome.replay {
         out.push_str(&replay.to_string());
@@ -76,6 +76,9 @@ fn in_words(outcome: &Imported) -> String {
     out.push('\n');
     for judgement in &outcome.judgements {
         let _ = writeln!(out, "{judgement}");
+    }
+    if !outcome.is_judged() {
+        out.push_str("\nIt says too little: nothing was judged.\n");
     }
     out
 }

@@ -253,6 +253,16 @@ fn the_example_of_the_document_is_read_and_judged() {
     assert!(stdout(&output).contains(expected), "{}", stdout(&output));
 }
 
+#[test]
+fn a_trace_of_which_nothing_is_judged_is_no_success() {
+    let path = file("silent.jsonl", b"{\"server\": \"a\", \"term\": 1}\n");
+    let output = raftworks(&["import", &path]);
+    assert_eq!(output.status.code(), Some(1));
+    let told = stdout(&output);
+    assert!(told.contains("observations, 1 observation\n"), "{told}");
+    assert!(told.ends_with("nothing was judged.\n"), "{told}");
+}
+
 /// Every name that is written is in the document, and every claim.
 #[test]
 fn every_name_is_documented() {

@@ -97,11 +97,17 @@ pub struct Imported {
 }
 
 impl Imported {
-    /// Whether it came out again, and no claim is violated.
+    /// Whether it says enough for anything to be judged, or came out again.
+    pub fn is_judged(&self) -> bool {
+        let judged = |j: &Judgement| j.verdict != Verdict::NotJudged;
+        self.replay.is_some() || self.judgements.iter().any(judged)
+    }
+
+    /// Whether it came out again, and no claim is violated. What says nothing is not good.
     pub fn is_good(&self) -> bool {
         let violated = |j: &Judgement| matches!(j.verdict, Verdict::Violated { .. });
         let same = self.replay.as_ref().is_none_or(Replay::is_same);
-        same && !self.judgements.iter().any(violated)
+        same && self.is_judged() && !self.judgements.iter().any(violated)
     }
 }
 
