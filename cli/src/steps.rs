@@ -1,6 +1,7 @@
 //! What the steps of a scenario came to, where that was nothing: an action that could not
 //! be done at its moment, and a line that waited in vain.
 
+use raftworks_sim::scenario::When;
 use raftworks_sim::world::Coming;
 use raftworks_sim::{Action, Author, Event, EventKind, Scenario, World};
 use serde::Serialize;
@@ -48,14 +49,22 @@ fn lines_of(wanted: &Action, scenario: &Scenario) -> Vec<u32> {
 /// The lines that still wait for something to happen, or for a time after the end. Those
 /// that follow on them with `then` wait for these. In the order of the text.
 pub(crate) fn waiting(world: &World) -> Vec<u32> {
-    let end = world.scenario().until;
+    let scenario = world.scenario();
     let upcoming = world.upcoming().into_iter();
-    let never = upcoming.filter(|next| next.at.is_none_or(|time| time > end));
+    let never = upcoming.filter(|next| next.at.is_none_or(|time| time > scenario.until));
     let lines = never.filter_map(|next| match next.what {
-        Coming::Step(step) => Some(step.line),
+        Coming::Step(step) if next.at.is_none() || !repeats(scenario, step.line) => Some(step.line),
         _ => None,
     });
     let mut lines: Vec<u32> = lines.collect();
     lines.sort_unstable();
     lines
+}
+
+/// Whether this line belongs to one with `every`: only its last time is cut short by the end.
+fn repeats(scenario: &Scenario, line: u32) -> bool {
+    let before = scenario.steps.iter().rev();
+    let mut own = before.skip_while(|step| step.line != line);
+    let first = own.find(|step| !step.then);
+    first.is_some_and(|step| matches!(step.when, When::Every { .. }))
 }

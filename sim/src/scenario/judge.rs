@@ -7,7 +7,7 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use raftworks_core::{ServerId, Time};
+use raftworks_core::{Index, ServerId, Term, Time};
 
 use super::script::happenings;
 use super::seen::{Instead, Seen, Stage, State};
@@ -225,11 +225,9 @@ fn is_so(condition: &Condition, world: &World) -> bool {
         Condition::Value { key, value, at } => {
             holds_at(at, world, |host| host.store().get(key) == Some(value))
         }
-        Condition::Log { server, terms } => world.host(*server).is_some_and(|host| {
-            let log = host.server().log();
-            let entries = log.range(raftworks_core::Index(1), log.last().index);
-            entries.map(|entry| entry.term).eq(terms.iter().copied())
-        }),
+        Condition::Log { server, terms } => world
+            .host(*server)
+            .is_some_and(|host| log_terms(host).eq(terms.iter().copied())),
         Condition::Converged => converged(world),
         Condition::Term(term) => world.hosts().iter().any(|h| h.server().term() >= *term),
         Condition::Voters(voters) => leading(world).is_some_and(|host| {
@@ -305,6 +303,13 @@ fn converged(world: &World) -> bool {
     })
 }
 
+/// The terms of the entries in its log.
+fn log_terms(host: &Host) -> impl Iterator<Item = Term> + '_ {
+    let log = host.server().log();
+    let entries = log.range(Index(1), log.last().index);
+    entries.map(|entry| entry.term)
+}
+
 /// What was so instead.
 fn instead(condition: &Condition, world: &World, count: u32) -> Instead {
     let states = |of: &dyn Fn(&Host) -> State| -> Vec<(ServerId, Option<State>)> {
@@ -320,7 +325,12 @@ fn instead(condition: &Condition, world: &World, count: u32) -> Instead {
             let value = host.store().get(key).unwrap_or(NOTHING);
             State::Value(format!("{key}={value}"))
         }),
-        Condition::Log { .. } | Condition::Converged => each(&|host| {
+        Condition::Log { server, .. } => {
+            let terms = |host: &Host| State::Terms(log_terms(host).collect());
+            let host = world.host(*server).filter(|host| host.is_up());
+            Instead::Servers(vec![(*server, host.map(terms))])
+        }
+        Condition::Converged => each(&|host| {
             let server = host.server();
             State::Log(server.log().last(), server.last_applied())
         }),

@@ -47,6 +47,8 @@ pub enum State {
     Value(String),
     /// The last entry of its log, and the last that it applied.
     Log(Position, Index),
+    /// The terms of the entries in its log.
+    Terms(Vec<Term>),
     /// Its term.
     Term(Term),
     /// The voters of its configuration, how far that has come.
@@ -129,6 +131,11 @@ impl fmt::Display for State {
                 "log to {} of term {}, applied {applied}",
                 last.index, last.term
             ),
+            State::Terms(terms) if terms.is_empty() => f.write_str("an empty log"),
+            State::Terms(terms) => {
+                f.write_str("log")?;
+                terms.iter().try_for_each(|term| write!(f, " {term}"))
+            }
             State::Term(term) => write!(f, "term {term}"),
             State::Voters(voters, stage) => {
                 f.write_str("voters")?;

@@ -80,6 +80,11 @@ mod tests {
                 "bis zum Ende: Server 1: Log bis 7 aus Term 3, angewendet bis 6; Server 2: aus",
             ),
             (
+                with_states(State::Terms(vec![Term(1), Term(3)])),
+                "to the end: server 1: log 1 3; server 2: down",
+                "bis zum Ende: Server 1: Log 1 3; Server 2: aus",
+            ),
+            (
                 with_states(State::Voters(vec![ServerId(1), ServerId(3)], Stage::Joint)),
                 "to the end: server 1: voters 1 3, joint; server 2: down",
                 "bis zum Ende: Server 1: Wähler: Server 1 und 3, gemeinsam; Server 2: aus",

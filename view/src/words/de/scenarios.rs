@@ -271,6 +271,11 @@ fn state(state: &State) -> String {
             let (index, term) = (last.index, last.term);
             format!("Log bis {index} aus Term {term}, angewendet bis {applied}")
         }
+        State::Terms(terms) if terms.is_empty() => "leeres Log".to_owned(),
+        State::Terms(terms) => {
+            let terms = terms.iter().map(|term| format!(" {term}"));
+            ["Log".to_owned()].into_iter().chain(terms).collect()
+        }
         State::Term(term) => format!("Term {term}"),
         State::Voters(voters, stage) => {
             let stage = match stage {
