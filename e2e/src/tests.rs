@@ -7,7 +7,7 @@ mod embed;
 mod everyone;
 mod guests;
 mod labs;
-mod later;
+mod lazy;
 mod offline;
 mod panels;
 mod questions;
@@ -83,7 +83,7 @@ const TOPICS: [&[Test]; 15] = [
     recipes::TESTS,
     offline::TESTS,
     labs::TESTS,
-    later::TESTS,
+    lazy::TESTS,
     book::TESTS,
 ];
 

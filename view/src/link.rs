@@ -25,6 +25,8 @@ pub use lab::{asks, recall};
 pub const VERSION: &str = "2";
 /// The one before, when a text of a scenario was no event of its own.
 const VERSION_WITHOUT_TEXTS: &str = "1";
+/// What the language is called in an address: `?lang=de`.
+pub const LANGUAGE: &str = "lang";
 /// The longest fragment that is looked at, in bytes.
 pub const MAX_BYTES: usize = 256 * 1024;
 /// The most actions of a link.
@@ -270,6 +272,11 @@ pub fn decode(fragment: &str) -> Result<Link, LinkError> {
 pub fn room(fragment: &str) -> Option<Room> {
     let pairs = pairs(fragment).ok()?;
     Room::find(value(&pairs, "room")?)
+}
+
+/// The language that the query of an address asks for.
+pub fn language(query: &str) -> Option<words::Language> {
+    words::Language::of(value(&pairs(query).ok()?, LANGUAGE)?)
 }
 
 /// Whether whoever opens this address sees the run play at once.

@@ -22,12 +22,12 @@ pub fn work(order: String, tell: js_sys::Function) {
             let _ = tell.call1(&JsValue::NULL, &JsValue::from("nothing"));
         })
     };
-    let act = move |later: crate::later::Later| {
-        (later.work)(&order, &|news| {
+    let act = move |lazy: crate::rooms::lazy::Lazy| {
+        (lazy.work)(&order, &|news| {
             let _ = tell.call1(&JsValue::NULL, &JsValue::from(news));
         });
     };
-    crate::later::with(act, missing);
+    crate::rooms::lazy::with(act, missing);
 }
 
 /// What `raftworks.state()` returns.

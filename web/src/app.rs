@@ -3,6 +3,10 @@
 //! What the page shows is one value ([`Page`]) that changes in one place, and whatever the
 //! reader does is a command that is performed here.
 
+pub(crate) mod address;
+mod keys;
+pub(crate) mod language;
+
 use std::rc::Rc;
 
 use raftworks_view::command::{Command, File, Move};
@@ -14,27 +18,34 @@ use raftworks_view::page::{Change, Page, Panel, Projection, Room};
 use raftworks_view::words;
 use yew::prelude::*;
 
-use crate::address::use_address;
 use crate::browser;
-use crate::harm::use_harm;
-use crate::keys::use_keys;
-use crate::language;
-use crate::later::{self, Later, use_later};
-use crate::parts::use_view;
 use crate::player::{Pace as ViewPace, Player};
-use crate::pointing::use_pointing;
 use crate::rooms::explore::Explore;
+use crate::rooms::failure::use_failure;
+use crate::rooms::lazy::{self, Lazy, use_lazy};
 use crate::rooms::learn::{self, Learn};
-use crate::ui::Ui;
 use crate::ui::cluster::Cluster;
-use crate::ui::hands::Hands;
 use crate::ui::header::header;
 use crate::ui::icons::{Icon, icon};
 use crate::ui::menu::use_menus;
 use crate::ui::picture::Looks;
+use crate::ui::pointing::use_pointing;
 use crate::ui::thumb::Thumb;
 use crate::ui::time::Time;
+use crate::ui::transport::Transport;
 use crate::ui::words::Words;
+use crate::ui::{Ui, use_view};
+use address::use_address;
+use keys::use_keys;
+
+/// Which of the two forms of the page this is.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Mode {
+    /// The whole page.
+    Page,
+    /// A small player inside somebody else's page.
+    Embed,
+}
 
 /// Properties of [`App`].
 #[derive(Properties, PartialEq)]
@@ -138,7 +149,7 @@ fn perform(player: &Player, page: &Page, change: &UseReducerDispatcher<Shown>, c
         }
         Command::TakeAway(rule) => {
             let taken = player.clone();
-            with_later(player, move |later| (later.take_away)(&taken, rule));
+            with_lazy(player, move |lazy| (lazy.take_away)(&taken, rule));
             change.dispatch(Change::Room(Room::BreakIt));
         }
         Command::Restart { fresh } => {
@@ -182,14 +193,14 @@ fn go(player: &Player, page: &Page, to: Move) {
 /// Hands the picture of this moment to the reader as a file.
 fn save(player: &Player, file: File) {
     let saved = player.clone();
-    with_later(player, move |later| (later.save)(&saved, file));
+    with_lazy(player, move |lazy| (lazy.save)(&saved, file));
 }
 
 /// Does something with what is fetched later, or tells that it cannot be fetched.
-fn with_later(player: &Player, act: impl FnOnce(Later) + 'static) {
+fn with_lazy(player: &Player, act: impl FnOnce(Lazy) + 'static) {
     let player = player.clone();
     let missing = move |()| player.notify(|| words::page().later_missing.to_owned());
-    later::with(act, Callback::from(missing));
+    lazy::with(act, Callback::from(missing));
 }
 
 /// The whole page.
@@ -205,16 +216,16 @@ fn Site(ui: &Ui) -> Html {
             _ => None,
         });
     });
-    let is_drawn_later = page.projection != Projection::Ring;
+    let is_not_ring = page.projection != Projection::Ring;
     let fails = use_view(player, ViewPace::Calm, (), |(), run, _| {
         !run.latest().violations().is_empty()
     });
-    let is_in_late_room = !matches!(page.room, Room::Learn | Room::Explore);
-    let is_later = is_drawn_later || page.dialog.is_some() || is_in_late_room;
-    let later = use_later(ui, is_later || *fails);
-    use_address(ui, later);
-    let harm = use_harm(ui, later);
-    let lab = use_lab(ui, later);
+    let is_lazy_room = !matches!(page.room, Room::Learn | Room::Explore);
+    let needs_lazy = is_not_ring || page.dialog.is_some() || is_lazy_room;
+    let lazy = use_lazy(ui, needs_lazy || *fails);
+    use_address(ui, lazy);
+    let failure = use_failure(ui, lazy);
+    let lab = use_lab(ui, lazy);
     let marked = lab.as_ref().map(|lab| {
         let what_if = Some(lab.picture.clone());
         Rc::new(Looks {
@@ -222,9 +233,9 @@ fn Site(ui: &Ui) -> Html {
             ..Looks::default()
         })
     });
-    let marked = marked.or_else(|| harm.marked.clone());
-    let picture = match later.filter(|_| is_drawn_later) {
-        Some(later) => (later.projection)(ui),
+    let marked = marked.or_else(|| failure.marked.clone());
+    let picture = match lazy.filter(|_| is_not_ring) {
+        Some(lazy) => (lazy.projection)(ui),
         None => html! { <Cluster ui={ui.clone()} {marked} /> },
     };
     let class = classes!(
@@ -234,14 +245,14 @@ fn Site(ui: &Ui) -> Html {
         page.is_sheet_up.then_some("sheet-up")
     );
     let is_explored = page.room == Room::Explore || page.panel != Panel::default();
-    let is_lab = !is_explored && later.is_some() && (page.room.has_own_picture() || lab.is_some());
+    let is_lab = !is_explored && lazy.is_some() && (page.room.has_own_picture() || lab.is_some());
     // What the styles of several parts depend on.
     let state = classes!(
         "page",
         page.is_lecture.then_some("is-lecture"),
         is_lab.then_some("is-lab"),
         page.side.is_some().then_some("is-cutting"),
-        harm.is_told(page.room).then_some("is-broken"),
+        failure.is_told(page.room).then_some("is-broken"),
     );
     html! {
         <div class={state}>
@@ -250,28 +261,28 @@ fn Site(ui: &Ui) -> Html {
             }
             <div class="room-for-it">
                 <main {class}>
-                    if let Some(later) = later.filter(|_| page.room.has_own_picture() && !is_explored) {
-                        { (later.laboratory)(ui) }
+                    if let Some(lazy) = lazy.filter(|_| page.room.has_own_picture() && !is_explored) {
+                        { (lazy.laboratory)(ui) }
                     } else if page.room == Room::Learn && !is_explored {
                         <Learn ui={ui.clone()} />
-                    } else if let Some(later) = later.filter(|_| page.room == Room::BreakIt && !is_explored) {
-                        { (later.break_it)(ui, harm.story.clone()) }
-                    } else if let (Some(later), Some(lab)) = (later, lab) {
-                        { (later.labs)(ui, lab) }
+                    } else if let Some(lazy) = lazy.filter(|_| page.room == Room::BreakIt && !is_explored) {
+                        { (lazy.break_it)(ui, failure.story.clone()) }
+                    } else if let (Some(lazy), Some(lab)) = (lazy, lab) {
+                        { (lazy.labs)(ui, lab) }
                     } else {
-                        <Words ui={ui.clone()} instead={harm.instead(player, later)} />
+                        <Words ui={ui.clone()} instead={failure.instead(player, lazy)} />
                         <Explore ..ui.clone() />
                     }
-                    if !page.room.has_own_picture() || is_explored || later.is_none() {
+                    if !page.room.has_own_picture() || is_explored || lazy.is_none() {
                         { picture }
                     }
                     <Thumb ..ui.clone() />
-                    <Hands ..ui.clone() />
-                    <Time ui={ui.clone()} steps={harm.steps.clone()} />
+                    <Transport ..ui.clone() />
+                    <Time ui={ui.clone()} steps={failure.steps.clone()} />
                 </main>
             </div>
-            if let Some(later) = later {
-                { (later.dialog)(ui) }
+            if let Some(lazy) = lazy {
+                { (lazy.dialog)(ui) }
             }
         </div>
     }
@@ -279,17 +290,17 @@ fn Site(ui: &Ui) -> Html {
 
 /// What the laboratory says, while the reader is there and nothing else is open.
 #[hook]
-fn use_lab(ui: &Ui, later: Option<Later>) -> Option<Rc<LabView>> {
+fn use_lab(ui: &Ui, lazy: Option<Lazy>) -> Option<Rc<LabView>> {
     let page = &ui.page;
     let is_there = page.room == Room::Labs && page.panel == Panel::default();
     let known = use_memo((), |()| Known::default());
-    let key = (later.filter(|_| is_there), page.asked.clone(), known);
+    let key = (lazy.filter(|_| is_there), page.asked.clone(), known);
     let view = use_view(
         &ui.player,
         ViewPace::Calm,
         key,
-        |(later, asked, known), run, _| {
-            later.map(|later| Rc::new((later.what_if)(run.world(), asked, known)))
+        |(lazy, asked, known), run, _| {
+            lazy.map(|lazy| Rc::new((lazy.what_if)(run.world(), asked, known)))
         },
     );
     (*view).clone()
@@ -306,7 +317,7 @@ struct EmbeddedProps {
 #[component]
 fn Embedded(props: &EmbeddedProps) -> Html {
     let EmbeddedProps { ui, embedding } = props;
-    let later = use_later(ui, embedding.views.iter().any(|it| *it != View::Picture));
+    let lazy = use_lazy(ui, embedding.views.iter().any(|it| *it != View::Picture));
     let href = use_view(
         &ui.player,
         ViewPace::Calm,
@@ -318,9 +329,9 @@ fn Embedded(props: &EmbeddedProps) -> Html {
         <div class="room-for-it">
             <main class={classes!("player", "embed", (!is_steered).then_some("is-watched"))}>
                 <Words ui={ui.clone()} />
-                <div class="views">{ for embedding.views.iter().map(|it| draw(ui, *it, later)) }</div>
+                <div class="views">{ for embedding.views.iter().map(|it| draw(ui, *it, lazy)) }</div>
                 if is_steered {
-                    <Hands ..ui.clone() />
+                    <Transport ..ui.clone() />
                     <Time ui={ui.clone()} />
                     <a class="out" data-part="open-page" href={(*href).clone()} target="_blank" rel="noopener">{ words::NAME }{ icon(Icon::Out) }</a>
                 }
@@ -330,17 +341,17 @@ fn Embedded(props: &EmbeddedProps) -> Html {
 }
 
 /// One view of an embed; most are fetched first.
-fn draw(ui: &Ui, view: View, later: Option<Later>) -> Html {
+fn draw(ui: &Ui, view: View, lazy: Option<Lazy>) -> Html {
     let with = |change| Ui {
         page: Rc::new(ui.page.after(&change)),
         ..ui.clone()
     };
-    match (view, later) {
+    match (view, lazy) {
         (View::Picture, _) => html! { <Cluster ui={ui.clone()} /> },
-        (View::Sequence, Some(later)) => {
-            (later.projection)(&with(Change::Projection(Projection::Sequence)))
+        (View::Sequence, Some(lazy)) => {
+            (lazy.projection)(&with(Change::Projection(Projection::Sequence)))
         }
-        (View::Panel(panel), Some(later)) => (later.panel)(&with(Change::Panel(panel))),
+        (View::Panel(panel), Some(lazy)) => (lazy.panel)(&with(Change::Panel(panel))),
         (_, None) => Html::default(),
     }
 }

@@ -2,6 +2,8 @@
 //! they are dropped.
 
 mod focus;
+#[cfg(feature = "split")]
+pub mod rest;
 mod storage;
 mod turns;
 mod workers;
@@ -136,7 +138,7 @@ pub fn address_with(fragment: &str) -> String {
     let origin = location.origin().unwrap_or_default();
     let path = location.pathname().unwrap_or_default();
     let path = path.replace("embed.html", "index.html");
-    let query = match crate::language::asked_for(&query()) {
+    let query = match raftworks_view::link::language(&query()) {
         Some(language) => format!("?lang={}", language.code()),
         None => String::new(),
     };

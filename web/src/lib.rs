@@ -2,7 +2,8 @@
 //!
 //! This crate owns pixels and browser resources, and nothing about Raft. The cluster lives
 //! outside Yew, in a [`player::Player`]; what is shown and said comes from `raftworks_view`.
-//! Imports go one way: `browser`, `player`, `parts` and `ui`, `panels`, `rooms`, `app`.
+//! Imports go one way: `browser`, `player`, `ui`, `panels`, `rooms`, `app`; `cargo xtask check`
+//! sees to that.
 
 #![cfg_attr(
     not(test),
@@ -11,43 +12,24 @@
 // Yew's components take their properties by reference and their callbacks by value.
 #![allow(clippy::needless_pass_by_value)]
 
-mod address;
 pub mod api;
 pub mod app;
 pub mod browser;
-mod harm;
-mod keys;
-pub mod language;
-mod later;
 mod panels;
-pub mod parts;
 pub mod player;
-pub mod pointing;
-#[cfg(feature = "split")]
-pub mod rest;
 pub mod rooms;
-mod sealing;
 pub mod ui;
 
-use app::{App, AppProps};
+use app::{App, AppProps, Mode, address, language};
 use player::Player;
 use raftworks_view::page::{Page, Room};
 use raftworks_view::{link, words};
-
-/// Which of the two forms of the page this is.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Mode {
-    /// The whole page.
-    Page,
-    /// A small player inside somebody else's page.
-    Embed,
-}
 
 /// Starts the page in the element `#app` of the document.
 pub fn start() {
     yew::set_custom_panic_hook(Box::new(browser::report_panic));
     #[cfg(feature = "split")]
-    rest::bring_scenarios();
+    browser::rest::bring_scenarios();
     let Some(root) = browser::document().and_then(|document| document.get_element_by_id("app"))
     else {
         return;
@@ -72,7 +54,7 @@ pub fn start() {
         player.start();
         api::publish(&player);
         #[cfg(feature = "split")]
-        rest::fetch();
+        browser::rest::fetch();
     });
 }
 

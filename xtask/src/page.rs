@@ -64,7 +64,7 @@ pub(crate) fn build() -> Outcome {
         rest::cut()?;
     }
     let mut modules = vec![PathBuf::from(MODULE)];
-    modules.extend(split::later_parts(Path::new(DIST)).map_err(|error| error.to_string())?);
+    modules.extend(split::lazy_parts(Path::new(DIST)).map_err(|error| error.to_string())?);
     smaller(&tools, &modules)?;
     offline::write(Path::new(DIST))?;
     println!("The page is in {DIST}/; copy it to any folder of any static host.");

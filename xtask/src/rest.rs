@@ -29,7 +29,7 @@ const BRINGS: &str = "rest.js";
 const NOTES: &str = "target/split/notes";
 
 /// The parts that are fetched on first use and ask for the rest before they run.
-const WAITING: [&str; 2] = ["split_later", "split_sealing"];
+const WAITING: [&str; 2] = ["split_lazy", "split_sealing"];
 
 /// Where the scenarios are.
 const SCENARIOS: &str = "scenarios";
@@ -51,7 +51,7 @@ fn in_halves() -> Done {
     let (apart, ran) = notes::set_aside(&whole, &std::fs::read(NOTES)?)?;
     let mut halves = Halves::new(Program::read(&apart)?, &ran)?;
     let mut numbers = halves.numbers()?;
-    for part in split::later_parts(Path::new(DIST))? {
+    for part in split::lazy_parts(Path::new(DIST))? {
         if !WAITING
             .iter()
             .any(|waits| part.to_string_lossy().contains(waits))

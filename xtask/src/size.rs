@@ -156,7 +156,7 @@ pub(crate) fn print() -> Outcome {
     println!("fetched while the reader reads");
     line("panels.css", size_of(&Path::new(DIST).join("panels.css"))?);
     line("scenarios", scenarios()?);
-    let parts = split::later_parts(Path::new(DIST)).map_err(text)?;
+    let parts = split::lazy_parts(Path::new(DIST)).map_err(text)?;
     let name = |part: &PathBuf| {
         let file = part.file_name().unwrap_or_default().to_string_lossy();
         file.split('-').next().unwrap_or_default().to_owned()

@@ -1,5 +1,5 @@
-//! Cuts the page's program: the player, what is fetched on first use (`web/src/later.rs`),
-//! and the languages that are not built in (`web/src/language.rs`).
+//! Cuts the page's program: the player, what is fetched on first use (`web/src/rooms/lazy.rs`),
+//! and the languages that are not built in (`web/src/app/language.rs`).
 //!
 //! The linker leaves its notes in the program, from which `wasm-split-cli` sees
 //! what can be reached from where. wasm-bindgen then does its work on the first part.
@@ -19,10 +19,10 @@ pub(crate) const LINK: &str = " -Clink-arg=--emit-relocs";
 pub(crate) const FEATURE: &str = "split";
 /// Where the parts lie before they are published.
 const PARTS: &str = "target/split";
-/// What fetches the later part.
+/// What fetches the lazy part.
 pub(crate) const LOADER: &str = "__wasm_split.js";
-/// How the names of the later parts begin.
-const LATER: [&str; 3] = ["split_", "chunk_", "rest-"];
+/// How the names of the lazy parts begin.
+const LAZY: [&str; 3] = ["split_", "chunk_", "rest-"];
 
 /// The program as the compiler leaves it.
 pub(crate) fn whole() -> PathBuf {
@@ -53,15 +53,15 @@ pub(crate) fn cut(tools: &tools::Tools) -> Outcome {
     publish(parts).map_err(|error| format!("the parts of the program: {error}"))
 }
 
-/// Each later part carries a hash of itself in its name: a page that was opened
+/// Each lazy part carries a hash of itself in its name: a page that was opened
 /// before an update must not go on with a part of another program.
 fn publish(parts: &Path) -> std::io::Result<()> {
-    for old in later_parts(Path::new(DIST))? {
+    for old in lazy_parts(Path::new(DIST))? {
         std::fs::remove_file(old)?;
     }
     let folder = Path::new(DIST);
     let mut loader = std::fs::read_to_string(parts.join(LOADER))?;
-    for part in later_parts(parts)? {
+    for part in lazy_parts(parts)? {
         let bytes = std::fs::read(&part)?;
         let name = part.file_stem().unwrap_or_default().to_string_lossy();
         let hashed = hashed(&name, &bytes) + ".wasm";
@@ -79,14 +79,14 @@ pub(crate) fn hashed(name: &str, bytes: &[u8]) -> String {
 }
 
 /// The parts in a folder that are fetched later.
-pub(crate) fn later_parts(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
+pub(crate) fn lazy_parts(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
     let files = std::fs::read_dir(folder)?;
     let paths = files.filter_map(|file| Some(file.ok()?.path()));
-    let is_later = |path: &PathBuf| {
+    let is_lazy = |path: &PathBuf| {
         let name = path.file_name().and_then(|name| name.to_str());
-        name.is_some_and(|name| LATER.iter().any(|start| name.starts_with(start)))
+        name.is_some_and(|name| LAZY.iter().any(|start| name.starts_with(start)))
     };
-    let mut parts: Vec<PathBuf> = paths.filter(is_later).collect();
+    let mut parts: Vec<PathBuf> = paths.filter(is_lazy).collect();
     parts.sort();
     Ok(parts)
 }

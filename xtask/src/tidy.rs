@@ -25,6 +25,23 @@ fn forbidden() -> Vec<String> {
 /// What would make a run depend on the machine, below the page.
 const NOT_BELOW_WEB: [&str; 4] = ["HashMap", "HashSet", "std::time::Instant", "SystemTime"];
 
+/// The modules of the page, the lowest first. None imports a later one.
+const LAYERS: [&str; 7] = ["browser", "player", "ui", "panels", "rooms", "app", "api"];
+
+/// The higher module of the page that this line of a file names.
+fn climbs(file: &str, line: &str) -> Option<&'static str> {
+    let own = file.strip_prefix("web/src/")?.split(['/', '.']).next()?;
+    let mut higher = LAYERS.into_iter().skip_while(|it| *it != own).skip(1);
+    higher.find(|layer| {
+        let paths = line.split("crate::").skip(1);
+        let mut named = paths.flat_map(|path| match path.strip_prefix('{') {
+            Some(several) => several.split(", ").collect(),
+            None => vec![path],
+        });
+        named.any(|path| path.starts_with(layer))
+    })
+}
+
 /// Looks at every file that git knows or would take.
 pub(crate) fn check() -> Outcome {
     let mut list = Command::new("git");
@@ -66,6 +83,9 @@ fn look_at(file: &str, text: &str, faults: &mut Vec<String>) {
         {
             fault(number, format!("`{word}` must not stay"));
         }
+        if let Some(layer) = climbs(file, line) {
+            fault(number, format!("`{layer}` stands on this module"));
+        }
         let below_web = ["core/src/", "sim/src/"]
             .iter()
             .any(|room| file.starts_with(room));
@@ -93,5 +113,18 @@ fn look_at(file: &str, text: &str, faults: &mut Vec<String>) {
                 format!("{lines} lines; at most {MAX_LINES} are readable"),
             );
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::climbs;
+
+    #[test]
+    fn imports_of_the_page_go_one_way() {
+        let from_ui = |line| climbs("web/src/ui/time.rs", line);
+        assert_eq!(from_ui("crate::rooms::learn::open()"), Some("rooms"));
+        assert_eq!(from_ui("use crate::{browser, panels};"), Some("panels"));
+        assert_eq!(from_ui("use crate::player::Player;"), None);
     }
 }

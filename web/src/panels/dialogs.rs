@@ -9,15 +9,15 @@ use web_sys::{HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::contents::Contents;
+use super::dropped::use_dropped;
+use super::editor::{Draft, Editor};
 use super::find::Find;
+use super::inspector;
+use super::traces::Traces;
+use super::tracing::{Source, Tracing, Wish};
 use crate::browser;
-use crate::parts::dropped::use_dropped;
-use crate::parts::editor::{Draft, Editor};
-use crate::parts::traces::Traces;
-use crate::parts::tracing::{Source, Tracing, Wish};
-use crate::parts::{button, inspector, use_words};
-use crate::ui::Ui;
 use crate::ui::icons::{Icon, icon};
+use crate::ui::{Ui, button, use_words};
 
 /// The dialog that is open, if one is.
 #[component]

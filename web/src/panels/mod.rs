@@ -2,11 +2,33 @@
 //!
 //! A panel is a file and a line in [`panel`]; a dialog is a file and a line in `dialogs`.
 
+mod branches;
+mod canvas;
+mod compare;
 mod contents;
+mod controls;
+mod diagram;
 mod dialogs;
+mod dropped;
+mod editor;
+mod events;
 mod find;
+mod inspector;
+mod logs;
+mod members;
+mod metrics;
+mod next;
+mod observed;
+mod operations;
 mod properties;
+mod refining;
+mod rows;
 mod save;
+mod settings;
+mod state;
+mod traces;
+mod tracing;
+mod verdicts;
 mod write;
 
 use std::rc::Rc;
@@ -17,20 +39,20 @@ use raftworks_view::tree::Tree;
 use raftworks_view::why::{AnswerView, answer};
 use yew::prelude::*;
 
-use crate::parts::compare::Compare;
-use crate::parts::diagram::Diagram;
-use crate::parts::events::Events;
-use crate::parts::inspector::Inspector;
-use crate::parts::logs::Logs;
-use crate::parts::members::MembersForm;
-use crate::parts::metrics::Metrics;
-use crate::parts::next::Next;
-use crate::parts::operations::Operations;
-use crate::parts::settings::SettingsForm;
-use crate::parts::state::State;
 use crate::player::Player;
 use crate::ui::Ui;
+use compare::Compare;
+use diagram::Diagram;
+use events::Events;
+use inspector::Inspector;
+use logs::Logs;
+use members::MembersForm;
+use metrics::Metrics;
+use next::Next;
+use operations::Operations;
 pub(crate) use save::save_picture;
+use settings::SettingsForm;
+use state::State;
 
 /// How many entries of a log fit beside the picture.
 const COLUMNS: u64 = 9;
@@ -69,6 +91,11 @@ pub(crate) fn projection(ui: &Ui) -> Html {
             { crate::ui::cluster::projections(ui) }
         </section>
     }
+}
+
+/// The menu of branches, once there are two.
+pub(crate) fn branch_menu(ui: &Ui) -> Html {
+    html! { <branches::Branches ..ui.clone() /> }
 }
 
 /// The dialog that is open, if one is.

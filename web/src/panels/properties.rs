@@ -4,12 +4,11 @@
 use raftworks_view::{PropertyView, words};
 use yew::prelude::*;
 
-use crate::parts::refining::Refining;
-use crate::parts::use_view;
-use crate::parts::verdicts::Verdicts;
+use super::refining::Refining;
+use super::verdicts::Verdicts;
 use crate::player::{Pace, Player};
-use crate::ui::Ui;
 use crate::ui::icons::{Icon, icon};
+use crate::ui::{Ui, use_view};
 
 /// The panel.
 #[component]

@@ -17,12 +17,11 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::browser::{self, Workers};
-use crate::harm::tell_harm;
-use crate::parts::use_view;
 use crate::player::{Pace, Player};
-use crate::ui::Ui;
+use crate::rooms::failure::tell_failure;
 use crate::ui::icons::{Icon, icon};
 use crate::ui::words::Words;
+use crate::ui::{Ui, use_view};
 
 /// How long it takes until the harm is done, in seconds of the reader's.
 const SECONDS: f64 = 6.0;
@@ -348,7 +347,7 @@ fn Missing(props: &MissingProps) -> Html {
         })
     };
     let sentence = match &props.story {
-        Some(story) => tell_harm(player, story),
+        Some(story) => tell_failure(player, story),
         None => html! {
             <div class="sentence"><h1 class="say">{ title }</h1><p class="more">{ &about[1] }</p></div>
         },

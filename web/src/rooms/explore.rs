@@ -12,11 +12,10 @@ use raftworks_view::why::AnswerView;
 use raftworks_view::words;
 use yew::prelude::*;
 
-use crate::later::use_later;
-use crate::parts::{use_view, use_words};
 use crate::player::Pace;
-use crate::ui::Ui;
+use crate::rooms::lazy::use_lazy;
 use crate::ui::icons::{Icon, icon};
+use crate::ui::{Ui, use_view, use_words};
 
 /// How many questions are offered about what is selected.
 const QUESTIONS: usize = 2;
@@ -25,7 +24,7 @@ const QUESTIONS: usize = 2;
 #[component]
 pub fn Explore(ui: &Ui) -> Html {
     use_words(&ui.player);
-    let later = use_later(ui, true);
+    let lazy = use_lazy(ui, true);
     let page = &ui.page;
     let is_tab = TABS.contains(&page.panel);
     let column = use_node_ref();
@@ -38,8 +37,8 @@ pub fn Explore(ui: &Ui) -> Html {
             }
         });
     }
-    let body = match later {
-        Some(later) => (later.panel)(ui),
+    let body = match lazy {
+        Some(lazy) => (lazy.panel)(ui),
         None => html! { <p class="quiet" role="status">{ words::page().later }</p> },
     };
     html! {
@@ -76,22 +75,22 @@ fn tabs(ui: &Ui) -> Html {
 /// What came of the last thing that was done; what is selected, and the questions that matter most.
 #[component]
 fn Selected(ui: &Ui) -> Html {
-    let later = use_later(ui, true);
+    let lazy = use_lazy(ui, true);
     let selection = ui.page.selection;
     let reporter = use_memo((), |()| Reporter::default());
     let view = use_view(
         &ui.player,
         Pace::Calm,
-        (selection, ui.page.question, later, reporter),
-        |(selection, asked, later, reporter), run, head| {
-            let later = (*later)?;
-            let mut questions = (later.questions)(run, *selection);
+        (selection, ui.page.question, lazy, reporter),
+        |(selection, asked, lazy, reporter), run, head| {
+            let lazy = (*lazy)?;
+            let mut questions = (lazy.questions)(run, *selection);
             // While events rush by, questions would change under the pointer.
             questions.truncate(if head.playing { 0 } else { QUESTIONS });
             // One that was asked by its name stands there until it is put away.
             questions.extend(asked.filter(|asked| !questions.contains(asked)));
-            let about = (later.about)(run, head, *selection);
-            Some((about, questions, (later.report)(reporter, run)))
+            let about = (lazy.about)(run, head, *selection);
+            Some((about, questions, (lazy.report)(reporter, run)))
         },
     );
     let Some((about, questions, report)) = &*view else {
@@ -99,8 +98,8 @@ fn Selected(ui: &Ui) -> Html {
     };
     html! {
         <>
-        if let Some(later) = later {
-            { (later.branches)(ui) }
+        if let Some(lazy) = lazy {
+            { (lazy.branches)(ui) }
         }
         if let Some(report) = report {
             <section class="about" data-part="report">
@@ -155,10 +154,10 @@ pub struct AnswerProps {
 #[component]
 pub fn Answer(props: &AnswerProps) -> Html {
     let player = &props.ui.player;
-    let later = use_later(&props.ui, true);
+    let lazy = use_lazy(&props.ui, true);
     let answer: Rc<Option<Rc<AnswerView>>> =
-        use_memo((props.question, later), |(question, later)| {
-            later.map(|later| (later.answer)(player, *question))
+        use_memo((props.question, lazy), |(question, lazy)| {
+            lazy.map(|lazy| (lazy.answer)(player, *question))
         });
     let Some(answer) = &*answer else {
         return Html::default();

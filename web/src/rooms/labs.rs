@@ -15,12 +15,11 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use crate::browser;
-use crate::parts::use_view;
 use crate::player::Pace;
-use crate::ui::Ui;
 use crate::ui::icons::{Icon, icon};
 use crate::ui::menu::menu;
 use crate::ui::words::{headline, notices};
+use crate::ui::{Ui, use_view};
 
 /// How much of the time each server may be said to be down.
 const DOWN: [f64; 5] = [0.001, 0.005, 0.01, 0.02, 0.05];

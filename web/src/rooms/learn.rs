@@ -1,28 +1,18 @@
 //! *Learn*: ten chapters. The scenario tells; the reader bets on the picture, does what the
 //! scenario asks for, and takes one sentence away.
 
-use std::rc::Rc;
-
-use raftworks_sim::{Invitation, MarkKind, Rule, Run, ServerId, World};
+use raftworks_sim::{Invitation, MarkKind, Rule, Run, World};
 use raftworks_view::command::{Command, Move, verb_of};
 use raftworks_view::page::{Change, Room};
-use raftworks_view::picture::Topic;
 use raftworks_view::scenarios::{self, chapter, chapter_file};
 use raftworks_view::words;
 use yew::prelude::*;
 
 use crate::browser::{self, CHAPTER};
-use crate::parts::use_view;
 use crate::player::{Pace, Player};
-use crate::ui::Ui;
+use crate::ui::invitation::{is_bet_open, open_invitation};
 use crate::ui::words::Words;
-
-/// What the moment is about, and the servers that the reader is asked to do something to.
-pub fn asked(world: &World) -> (Option<Topic>, Vec<ServerId>) {
-    let about = world.caption().and_then(|caption| caption.about);
-    let invited = world.invitation().map(|invitation| invitation.servers);
-    (about, invited.unwrap_or_default())
-}
+use crate::ui::{Ui, use_view};
 
 /// The reader goes to a room. In *Learn* there is always a chapter: the one that is played,
 /// or the one where they were. Their own cluster is kept as a branch, and whoever only had a
@@ -116,12 +106,9 @@ fn asked_at(player: &Player, world: &World) -> Asked {
         (!caption.winners.is_empty()).then(|| words::bet_outcome(bet, &caption.winners))
     });
     let number = player.scenario_key().and_then(chapter);
-    let question = caption.and_then(|caption| caption.question.as_ref());
-    let is_answered = question.is_none_or(|question| player.answer(question).is_some());
     Asked {
-        // One thing at a time: first the answer.
-        invitation: world.invitation().filter(|_| is_answered),
-        bets: caption.is_some_and(|it| it.bet.is_some() && player.bet(it.number).is_none()),
+        invitation: open_invitation(player, world),
+        bets: is_bet_open(player, world),
         outcome,
         remember: caption.is_some_and(|caption| caption.remember),
         is_left: number.is_some() && caption.is_none() && !world.has_script(),
@@ -207,52 +194,4 @@ fn end(ui: &Ui, next: Option<&'static str>, rule: Option<Rule>) -> Html {
             }
         </div>
     }
-}
-
-/// What a chapter puts on the picture: bets beside the servers, or what is to be done to
-/// them.
-#[component]
-pub fn OnPicture(ui: &Ui) -> Html {
-    let player = &ui.player;
-    let view = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
-        let world = run.world();
-        let up = world.hosts().iter().filter(|host| host.is_up());
-        let up: Vec<ServerId> = up.map(raftworks_sim::Host::id).collect();
-        (asked_at(player, world), up)
-    });
-    let (asked, up) = &*view;
-    let words = words::player();
-    {
-        // New buttons look for their places.
-        let player = player.clone();
-        use_effect_with(Rc::clone(&view), move |_| player.redraw());
-    }
-    if asked.bets {
-        let bet = |id: ServerId| {
-            let player = player.clone();
-            let onclick = Callback::from(move |_: MouseEvent| player.set_bet(id));
-            let label = words.bet_on.with([&id]);
-            // A phone has no room for more than the server's name.
-            html! {
-                <button type="button" key={id.0.to_string()} class="on pill is-line" data-at={id.0.to_string()} data-bet={id.0.to_string()} aria-label={label.clone()} {onclick}>
-                    <span class="bet">{ &label }</span><span class="whom">{ "S" }{ id.0 }</span></button>
-            }
-        };
-        return html! { <>{ for up.iter().map(|id| bet(*id)) }</> };
-    }
-    let Some(invitation) = &asked.invitation else {
-        return Html::default();
-    };
-    let is_one = invitation.servers.len() == 1;
-    let act = |id: ServerId| {
-        let action = invitation.action.clone().aimed_at(id);
-        let (player, label) = (player.clone(), verb_of(&action));
-        let onclick = Callback::from(move |_: MouseEvent| {
-            player.act(action.clone());
-            player.play();
-        });
-        let class = classes!("on", "pill", (!is_one).then_some("is-line"));
-        html! { <button type="button" key={id.0.to_string()} {class} data-at={id.0.to_string()} data-part="invited" {onclick}>{ label }</button> }
-    };
-    html! { <>{ for invitation.servers.iter().map(|id| act(*id)) }</> }
 }

@@ -13,9 +13,8 @@ use yew::prelude::*;
 
 use super::labs::{Notice, questions};
 use crate::browser::{Turns, Workers, now_ms};
-use crate::parts::use_size;
-use crate::ui::Ui;
 use crate::ui::words::headline;
+use crate::ui::{Ui, use_size};
 
 /// How many runs a worker measures at a time.
 const PORTION: usize = 20;

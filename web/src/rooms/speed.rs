@@ -16,9 +16,8 @@ use yew::prelude::*;
 use super::measuring::{Answer, told, use_chart, use_results};
 use super::saving::{SAVED, Save, Saved};
 use crate::browser::unless_typed;
-use crate::parts::use_view;
 use crate::player::{Pace, Player};
-use crate::ui::Ui;
+use crate::ui::{Ui, use_view};
 
 /// The room.
 pub(crate) fn room(ui: &Ui) -> Html {

@@ -14,9 +14,9 @@ use raftworks_view::words;
 use yew::prelude::*;
 
 use super::labs::{Notice, questions};
+use super::proof::{Conviction, convict};
 use crate::browser::{self, Turns, now_ms, prefers_reduced_motion};
 use crate::player::Player;
-use crate::sealing::{Conviction, convict};
 use crate::ui::Ui;
 use crate::ui::words::headline;
 

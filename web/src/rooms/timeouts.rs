@@ -15,9 +15,8 @@ use super::labs::adopt_timeouts;
 use super::measuring::{Answer, told, use_chart, use_results};
 use super::saving::{SAVED, Save, Saved};
 use crate::browser::unless_typed;
-use crate::parts::use_view;
 use crate::player::{Pace, Player};
-use crate::ui::Ui;
+use crate::ui::{Ui, use_view};
 
 /// The room.
 pub(crate) fn room(ui: &Ui) -> Html {

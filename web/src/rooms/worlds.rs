@@ -17,10 +17,9 @@ use yew::prelude::*;
 
 use super::labs::{Notice, questions};
 use crate::browser::prefers_reduced_motion;
-use crate::parts::{use_size, use_view};
 use crate::player::{Pace, Player};
-use crate::ui::Ui;
 use crate::ui::words::headline;
+use crate::ui::{Ui, use_size, use_view};
 
 /// How many virtual seconds pass in each: what is said can be read.
 const SPEED: f64 = 0.2;

@@ -11,13 +11,12 @@ use raftworks_view::situation::what;
 use raftworks_view::words;
 use yew::prelude::*;
 
-use super::Ui;
 use super::icons::{Icon, icon};
+use super::invitation::OnPicture;
 use super::menu::{item, menu};
 use super::picture::{Looks, Picture};
-use crate::parts::use_view;
+use super::{Ui, use_view};
 use crate::player::Pace;
-use crate::rooms::learn::OnPicture;
 
 /// Properties of [`Cluster`].
 #[derive(Properties, PartialEq)]

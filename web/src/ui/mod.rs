@@ -1,15 +1,20 @@
 //! The page's parts that are there from the first picture on: header, words, picture,
-//! hands and the bar of time. Each is given a [`Ui`] and changes nothing by itself: it runs
+//! transport and the bar of time. Each is given a [`Ui`] and changes nothing by itself: it runs
 //! a command.
 
+mod button;
 pub mod cluster;
-pub mod hands;
 pub mod header;
+mod hooks;
 pub mod icons;
+pub mod invitation;
 pub mod menu;
 pub mod picture;
+pub mod pointing;
+mod question;
 pub mod thumb;
 pub mod time;
+pub mod transport;
 pub mod words;
 
 use std::rc::Rc;
@@ -20,6 +25,8 @@ use raftworks_view::page::{Change, Page};
 use yew::prelude::*;
 
 use crate::player::Player;
+pub use button::{button, button_if};
+pub use hooks::{use_size, use_view, use_words};
 
 /// What every part of the page is given.
 #[derive(Clone, PartialEq, Properties)]

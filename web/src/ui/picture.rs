@@ -219,7 +219,7 @@ impl Surface {
             world.hosts().len(),
             clients_of(world, looks.has_reader),
         );
-        let (about, invited) = crate::rooms::learn::asked(world);
+        let (about, invited) = super::invitation::asked(world);
         let look = Look {
             selection: looks.selection,
             about,

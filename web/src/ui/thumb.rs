@@ -7,10 +7,9 @@ use raftworks_view::page::{Change, Panel, Room};
 use raftworks_view::words;
 use yew::prelude::*;
 
-use super::Ui;
 use super::cluster::{Reader, more};
 use super::menu::item;
-use crate::parts::use_view;
+use super::{Ui, use_view};
 use crate::player::Pace;
 
 /// What stands at the thumb.

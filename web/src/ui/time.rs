@@ -12,9 +12,8 @@ use raftworks_view::words;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::Ui;
+use super::{Ui, use_size, use_view};
 use crate::browser;
-use crate::parts::{use_size, use_view};
 use crate::player::{Pace, Player};
 
 /// How high the bar is drawn, in CSS pixels.

@@ -8,12 +8,11 @@ use raftworks_view::words::{self, Shape};
 use raftworks_view::{HeaderView, scenarios};
 use yew::prelude::*;
 
-use super::Ui;
 use super::icons::{Icon, icon};
 use super::menu::menu;
-use crate::parts::question::use_question;
-use crate::parts::use_view;
+use super::{Ui, use_view};
 use crate::player::{Pace, Player};
+use crate::ui::question::use_question;
 
 /// A longer sentence is smaller, in characters.
 const LONG: usize = 74;

@@ -2,7 +2,7 @@
 //!
 //! Both halves have all functions, under the same numbers, so that no instruction has to
 //! change. What the other half has is a call through the table of functions that both share.
-//! Before the first half calls the rest, it calls `need_rest` (`web/src/rest.rs`).
+//! Before the first half calls the rest, it calls `need_rest` (`web/src/browser/rest.rs`).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

@@ -12,10 +12,10 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
+use super::tracing::{Tracing, Wish};
 use crate::browser;
-use crate::parts::tracing::{Tracing, Wish};
-use crate::parts::{button, button_if};
 use crate::player::Player;
+use crate::ui::{button, button_if};
 use raftworks_view::editor::{EditorView, editor, offered, place_of, rest_of};
 use raftworks_view::page::Dialog;
 use raftworks_view::trial::{Tried, trial};

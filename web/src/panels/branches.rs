@@ -5,9 +5,8 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::browser;
-use crate::parts::{button, use_view};
 use crate::player::{Pace, Player};
-use crate::ui::Ui;
+use crate::ui::{Ui, button, use_view};
 use raftworks_view::compare::{BranchView, branches};
 use raftworks_view::page::{Change, Projection};
 use raftworks_view::words;

@@ -187,7 +187,7 @@ pub fn switch(player: &Player, setting: Setting, beside: bool) -> Result<(), Str
 
 fn button(control: &Control, act: &Callback<String>) -> Html {
     let onclick = act.reform(|()| String::new());
-    let button = super::button_if(
+    let button = crate::ui::button_if(
         control.enabled,
         &control.label,
         &control.key,
@@ -228,7 +228,7 @@ fn field(control: &Control, given: &str, act: &Callback<String>) -> Html {
     };
     html! {
         <div class="dial give">
-            { super::button(&control.label, &control.key, control.title, onclick) }
+            { crate::ui::button(&control.label, &control.key, control.title, onclick) }
             <input type="text" id={id.clone()} size="12" value={browser::unless_typed(&id, given)} aria-label={control.label.clone()}
                 data-setting={control.key.clone()} autocomplete="off" spellcheck="false" />
             { consequence(control) }

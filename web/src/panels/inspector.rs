@@ -3,8 +3,8 @@
 use raftworks_sim::ServerId;
 use yew::prelude::*;
 
-use crate::parts::use_view;
 use crate::player::{Pace, Player};
+use crate::ui::use_view;
 use raftworks_view::Selection;
 use raftworks_view::controls::{self, Group, SCOPES, Scope};
 use raftworks_view::inspector::{self, Field, InspectorView};

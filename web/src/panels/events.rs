@@ -7,11 +7,11 @@ use std::rc::Rc;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
+use super::next::SelectingProps;
+use super::rows::{List, use_list, use_settled};
 use crate::browser;
-use crate::parts::next::SelectingProps;
-use crate::parts::rows::{List, use_list, use_settled};
-use crate::parts::{button, button_if, use_view};
 use crate::player::{Pace, Player, SearchView};
+use crate::ui::{button, button_if, use_view};
 use raftworks_view::Selection;
 use raftworks_view::events::{EventRow, EventsView, Sentences, events};
 use raftworks_view::query::{

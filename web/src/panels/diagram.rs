@@ -12,9 +12,10 @@ use raftworks_sim::{EventKind, MessageId, Run};
 use web_sys::{Element, HtmlCanvasElement, PointerEvent, WheelEvent};
 use yew::prelude::*;
 
-use crate::parts::canvas::{CLICK, Upkeep};
+use super::canvas::{CLICK, Upkeep};
+use crate::browser;
 use crate::player::Player;
-use crate::{browser, pointing};
+use crate::ui::pointing;
 use raftworks_view::Selection;
 use raftworks_view::diagram::{Kind, lane_of};
 use raftworks_view::pointed::Pointed;

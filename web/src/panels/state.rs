@@ -3,9 +3,9 @@
 
 use yew::prelude::*;
 
-use crate::parts::next::SelectingProps;
-use crate::parts::use_view;
+use super::next::SelectingProps;
 use crate::player::Pace;
+use crate::ui::use_view;
 use raftworks_view::Selection;
 use raftworks_view::diagram::lane_of;
 use raftworks_view::pointed::Pointed;

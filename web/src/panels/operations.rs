@@ -8,11 +8,11 @@ use raftworks_sim::Run;
 use web_sys::{Element, HtmlCanvasElement, PointerEvent};
 use yew::prelude::*;
 
+use super::canvas::{self, CLICK, Colours, PAN, Upkeep, ZOOM};
+use super::next::SelectingProps;
 use crate::browser;
-use crate::parts::button;
-use crate::parts::canvas::{self, CLICK, Colours, PAN, Upkeep, ZOOM};
-use crate::parts::next::SelectingProps;
 use crate::player::Player;
+use crate::ui::button;
 use raftworks_view::Selection;
 use raftworks_view::diagram::window::Window;
 use raftworks_view::operations::{Chosen, Operations as View, moment_of, sentence};

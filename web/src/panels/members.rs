@@ -5,8 +5,8 @@ use raftworks_sim::{Action, MemberChange, ServerId};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::parts::{button, button_if, use_view};
 use crate::player::{Pace, Player};
+use crate::ui::{button, button_if, use_view};
 use raftworks_view::settings::{PARTS, Part, chosen_members, members};
 use raftworks_view::words;
 

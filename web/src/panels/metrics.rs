@@ -5,10 +5,10 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use crate::parts::events::PanelProps;
-use crate::parts::use_view;
+use super::events::PanelProps;
 use crate::player::Pace;
 use crate::ui::time::{use_needle, use_scrubbing};
+use crate::ui::use_view;
 use raftworks_view::fixed::tenths;
 use raftworks_view::metrics::{ChartView, HEIGHT, Metrics as Counts, MetricsView};
 use raftworks_view::timeline::{WIDTH, whole_us};

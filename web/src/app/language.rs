@@ -4,19 +4,11 @@
 
 use form_urlencoded::{Serializer, parse};
 
+use super::Mode;
+use crate::browser;
 use crate::player::Player;
-use crate::{Mode, browser};
+use raftworks_view::link::{LANGUAGE, language as asked_for};
 use raftworks_view::words::{self, Language};
-
-/// What it is called in an address: `?lang=de`.
-const NAME: &str = "lang";
-
-/// The language that an address asks for.
-pub fn asked_for(query: &str) -> Option<Language> {
-    let mut pairs = parse(query.as_bytes());
-    let (_, code) = pairs.find(|(name, _)| name == NAME)?;
-    Language::of(&code)
-}
 
 /// The language to begin with: of the address, or of what the browser prefers.
 pub fn first(query: &str, preferred: &[String]) -> Language {
@@ -27,8 +19,8 @@ pub fn first(query: &str, preferred: &[String]) -> Language {
 /// A query that asks for a language, and else what it asked for before.
 pub fn query_with(query: &str, language: Language) -> String {
     let mut pairs = Serializer::new(String::new());
-    pairs.extend_pairs(parse(query.as_bytes()).filter(|(name, _)| name != NAME));
-    pairs.append_pair(NAME, language.code());
+    pairs.extend_pairs(parse(query.as_bytes()).filter(|(name, _)| name != LANGUAGE));
+    pairs.append_pair(LANGUAGE, language.code());
     pairs.finish()
 }
 

@@ -5,11 +5,11 @@ use raftworks_sim::trace::{Judgement, Verdict};
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
+use super::observed::Observed;
+use super::tracing::{Own, Source, State, Tracing, Wish};
 use crate::browser;
-use crate::parts::observed::Observed;
-use crate::parts::tracing::{Own, Source, State, Tracing, Wish};
-use crate::parts::{button, button_if, use_words};
 use crate::player::Player;
+use crate::ui::{button, button_if, use_words};
 use raftworks_view::words;
 
 /// What is shown of a trace.

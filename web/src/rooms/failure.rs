@@ -11,15 +11,14 @@ use raftworks_view::time_bar::Step;
 use raftworks_view::words::{self, Language};
 use yew::prelude::*;
 
-use crate::later::Later;
-use crate::parts::use_view;
 use crate::player::{Pace, Player};
-use crate::ui::Ui;
+use crate::rooms::lazy::Lazy;
 use crate::ui::picture::Looks;
+use crate::ui::{Ui, use_view};
 
 /// What the page shows of it.
 #[derive(Clone, Default)]
-pub(crate) struct Harm {
+pub(crate) struct Failure {
     /// What went wrong, while time stands still.
     pub(crate) story: Option<Rc<Broken>>,
     /// The servers and messages that are marked in the picture.
@@ -30,16 +29,16 @@ pub(crate) struct Harm {
     is_step: bool,
 }
 
-impl Harm {
+impl Failure {
     /// Whether the words are about it: in *Break it* always, elsewhere at its steps.
     pub(crate) fn is_told(&self, room: Room) -> bool {
         self.story.is_some() && (self.is_step || room == Room::BreakIt)
     }
 
     /// The words in place of the sentence, at the moments that they are about.
-    pub(crate) fn instead(&self, player: &Player, later: Option<Later>) -> Option<Html> {
+    pub(crate) fn instead(&self, player: &Player, lazy: Option<Lazy>) -> Option<Html> {
         let story = self.story.as_ref().filter(|_| self.is_step)?;
-        Some((later?.tell_harm)(player, story))
+        Some((lazy?.tell_failure)(player, story))
     }
 }
 
@@ -67,39 +66,39 @@ impl Known {
 
 /// What went wrong in the run that is played, once that has happened.
 #[hook]
-pub(crate) fn use_harm(ui: &Ui, later: Option<Later>) -> Harm {
+pub(crate) fn use_failure(ui: &Ui, lazy: Option<Lazy>) -> Failure {
     let player = &ui.player;
     let known = use_mut_ref(Known::default);
-    let key: (Player, Option<Later>, Rc<RefCell<Known>>) = (player.clone(), later, known);
+    let key: (Player, Option<Lazy>, Rc<RefCell<Known>>) = (player.clone(), lazy, known);
     let view = use_view(
         player,
         Pace::Calm,
         key,
-        |(player, later, known), run, head| {
-            let tell = later.as_ref()?.broken;
+        |(player, lazy, known), run, head| {
+            let tell = lazy.as_ref()?.broken;
             known.borrow_mut().story(player, run, tell);
             let story = known.borrow().story.clone()?;
             (run.frontier() > story.harm()).then_some((story, run.moment(), head.playing))
         },
     );
-    let harm = view
+    let failure = view
         .as_ref()
         .as_ref()
         .map(|(story, ..)| (player.story(), story.harm()));
     {
         let player = player.clone();
-        use_effect_with(harm, move |harm| {
-            if let Some((_, event)) = harm.filter(|_| player.head().playing) {
+        use_effect_with(failure, move |failure| {
+            if let Some((_, event)) = failure.filter(|_| player.head().playing) {
                 player.pause();
                 player.seek(event + 1);
             }
         });
     }
     let Some((story, moment, _)) = view.as_ref().as_ref().filter(|(.., playing)| !playing) else {
-        return Harm::default();
+        return Failure::default();
     };
     if ui.page.room == Room::Learn {
-        return Harm::default();
+        return Failure::default();
     }
     let steps = story.steps.iter().map(|step| Step {
         time_us: step.time_us,
@@ -110,7 +109,7 @@ pub(crate) fn use_harm(ui: &Ui, later: Option<Later>) -> Harm {
         arrows: story.arrows.clone(),
         ..Looks::default()
     };
-    Harm {
+    Failure {
         marked: (*moment > story.harm()).then(|| Rc::new(looks())),
         steps: Rc::new(steps.collect()),
         is_step: story.steps.iter().any(|step| step.event + 1 == *moment),
@@ -119,7 +118,7 @@ pub(crate) fn use_harm(ui: &Ui, later: Option<Later>) -> Harm {
 }
 
 /// What went wrong, and the steps that led there: each leads to its moment.
-pub(crate) fn tell_harm(player: &Player, story: &Broken) -> Html {
+pub(crate) fn tell_failure(player: &Player, story: &Broken) -> Html {
     let step = |(place, step): (usize, &raftworks_view::broken::StepView)| {
         let (player, event) = (player.clone(), step.event);
         let onclick = Callback::from(move |_: MouseEvent| {

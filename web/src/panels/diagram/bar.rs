@@ -4,8 +4,8 @@ use yew::html::Scope;
 use yew::prelude::*;
 
 use super::{Diagram, Msg};
-use crate::parts::button;
-use crate::parts::canvas::{PAN, ZOOM};
+use crate::panels::canvas::{PAN, ZOOM};
+use crate::ui::button;
 use raftworks_view::diagram::KINDS;
 use raftworks_view::words;
 

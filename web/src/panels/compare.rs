@@ -6,9 +6,9 @@ use raftworks_sim::Run;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::parts::{button, use_view};
 use crate::player::{Pace, Player};
 use crate::ui::picture::{Looks, Picture};
+use crate::ui::{button, use_view};
 use raftworks_view::Selection;
 use raftworks_view::compare::{BranchView, CompareView, branches, compare, variants};
 use raftworks_view::controls::SetupChange;

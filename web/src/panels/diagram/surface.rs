@@ -10,7 +10,7 @@ use yew::NodeRef;
 
 use super::receiver;
 use crate::browser;
-use crate::parts::canvas;
+use crate::panels::canvas;
 use crate::player::Playhead;
 use raftworks_view::Selection;
 use raftworks_view::diagram::picture::{Around, Label, Paint, Picture};
@@ -115,7 +115,7 @@ impl Surface {
         };
         let chosen = Chosen {
             hover: self.hover.get(),
-            pointed: crate::pointing::pointed(),
+            pointed: crate::ui::pointing::pointed(),
             ..self.chosen.get()
         };
         Some(draw(&plot, chosen, now, &underway(run, now_us, &choice)))

@@ -3,8 +3,8 @@
 
 use yew::prelude::*;
 
-use crate::parts::{button, use_view};
 use crate::player::{Pace, Player};
+use crate::ui::{button, use_view};
 use raftworks_view::Selection;
 use raftworks_view::next::{NextAct, NextRow, next};
 use raftworks_view::words;

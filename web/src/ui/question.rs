@@ -7,8 +7,8 @@ use raftworks_sim::scenario::Question;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+use super::{button, use_view};
 use crate::browser;
-use crate::parts::{button, use_view};
 use crate::player::{Pace, Player};
 use raftworks_view::{self as view, words};
 

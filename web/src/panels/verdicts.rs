@@ -3,9 +3,9 @@
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::parts::refining::Refining;
-use crate::parts::{button, use_view, use_words};
+use super::refining::Refining;
 use crate::player::{Pace, Player};
+use crate::ui::{button, use_view, use_words};
 use raftworks_view::verdicts::{Exercised, Linear, Recovery, RecoveryEnd, exercised, linear};
 use raftworks_view::words;
 

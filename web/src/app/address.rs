@@ -12,8 +12,8 @@ use raftworks_view::threats::Tested;
 use yew::prelude::*;
 
 use crate::browser::{self, BRANCHES, Listener, Turns};
-use crate::later::Later;
 use crate::player::{Notice, Pace, Player};
+use crate::rooms::lazy::Lazy;
 use crate::rooms::learn;
 use crate::ui::Ui;
 
@@ -58,11 +58,11 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
 
 /// Keeps the address up to date, and follows it when the reader goes back or forward.
 #[hook]
-pub(crate) fn use_address(ui: &Ui, later: Option<Later>) {
+pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
     let written = use_mut_ref(Written::default);
     let turns = use_mut_ref(Turns::default);
     let place = use_mut_ref(Place::default);
-    let asks = later.map_or(String::new(), |later| (later.asks)(&ui.page));
+    let asks = lazy.map_or(String::new(), |lazy| (lazy.asks)(&ui.page));
     *place.borrow_mut() = Place {
         page: Rc::clone(&ui.page),
         asks: asks.clone(),

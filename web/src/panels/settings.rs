@@ -2,9 +2,9 @@
 
 use yew::prelude::*;
 
-use crate::parts::controls::ControlRow;
-use crate::parts::use_view;
+use super::controls::ControlRow;
 use crate::player::{Pace, Player};
+use crate::ui::use_view;
 use raftworks_view::controls::options;
 use raftworks_view::settings::timer_warning;
 use raftworks_view::words;

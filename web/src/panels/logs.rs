@@ -4,10 +4,10 @@
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
+use super::inspector::samples;
 use crate::browser;
-use crate::parts::inspector::samples;
-use crate::parts::{button, button_if, use_view};
 use crate::player::{Pace, Player};
+use crate::ui::{button, button_if, use_view};
 use raftworks_view::Selection;
 use raftworks_view::diagram::lane_of;
 use raftworks_view::journey::{JourneyView, StopView, journey};

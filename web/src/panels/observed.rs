@@ -8,11 +8,11 @@ use raftworks_sim::trace::json::Kind;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
+use super::events::ROW;
+use super::rows::{List, use_list, use_settled};
+use super::traces::claims;
 use crate::browser;
-use crate::parts::events::ROW;
-use crate::parts::rows::{List, use_list, use_settled};
-use crate::parts::traces::claims;
-use crate::parts::{button, button_if};
+use crate::ui::{button, button_if};
 use raftworks_view::fixed::tenths;
 use raftworks_view::trace::Trace;
 use raftworks_view::trace::moment::{Cell, LineRow, MomentView, ServerRow, What, lines, moment};

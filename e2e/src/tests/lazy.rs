@@ -8,7 +8,7 @@ use crate::driver::Kind;
 use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
-    test("the_later_part_comes_on_first_use", "index.html", first_use),
+    test("the_lazy_part_comes_on_first_use", "index.html", first_use),
     Test {
         not_in: NO_BLOCKING,
         ..test(
@@ -36,7 +36,7 @@ pub(super) const TESTS: &[Test] = &[
     Test {
         not_in: NO_BLOCKING,
         ..test(
-            "a_later_part_that_does_not_come_is_told",
+            "a_lazy_part_that_does_not_come_is_told",
             "index.html",
             missing,
         )
@@ -74,10 +74,10 @@ fn first_use(browser: &Browser<'_>, _: &Server) -> Step {
     if in_one_piece(browser)? {
         return Ok(());
     }
-    check("nothing fetched too early", !loaded(browser, "later-")?)?;
+    check("nothing fetched too early", !loaded(browser, "lazy-")?)?;
     browser.press(&["?"])?;
     browser.wait("the help", OPEN)?;
-    check("fetched", loaded(browser, "later-")?)?;
+    check("fetched", loaded(browser, "lazy-")?)?;
     browser.press(&["Escape"])?;
     browser.wait("the end of the help", CLOSED)?;
     browser.press(&["v"])?;
@@ -169,7 +169,7 @@ fn missing(browser: &Browser<'_>, _: &Server) -> Step {
     }
     browser.chromium("Network.enable", &json!({}))?;
     let told = "return document.querySelector('[data-part=notice]')?.innerText.includes('could not be loaded')";
-    block(browser, &["*later-*", "*german-*"])?;
+    block(browser, &["*lazy-*", "*german-*"])?;
     browser.press(&["?"])?;
     browser.wait("the notice", told)?;
     browser.press(&["Escape"])?;

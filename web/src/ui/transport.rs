@@ -1,18 +1,17 @@
-//! The hands: back, play, forward, the time, and how fast it passes.
+//! The transport controls: back, play, forward, the time, and how fast it passes.
 
 use raftworks_view::command::{Command, Move};
 use raftworks_view::words;
 use yew::prelude::*;
 
-use super::Ui;
 use super::icons::{Icon, icon};
-use crate::parts::use_view;
+use super::{Ui, use_view};
 use crate::player::Pace;
 use web_sys::HtmlInputElement;
 
-/// The hands.
+/// The buttons and the clock.
 #[component]
-pub fn Hands(ui: &Ui) -> Html {
+pub fn Transport(ui: &Ui) -> Html {
     let head = use_view(
         &ui.player,
         Pace::Frame,

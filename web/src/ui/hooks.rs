@@ -1,29 +1,4 @@
-//! The page's parts. Each shows one view-model and tells the player what the
-//! reader wants; none knows anything about Raft.
-
-pub mod branches;
-mod canvas;
-pub mod compare;
-pub mod controls;
-pub mod diagram;
-pub mod dropped;
-pub mod editor;
-pub mod events;
-pub mod inspector;
-pub mod logs;
-pub mod members;
-pub mod metrics;
-pub mod next;
-pub mod observed;
-pub mod operations;
-pub mod question;
-pub mod refining;
-pub mod rows;
-pub mod settings;
-pub mod state;
-pub mod traces;
-pub mod tracing;
-pub mod verdicts;
+//! How a component follows the player, the language and its own size.
 
 use std::rc::Rc;
 
@@ -102,45 +77,4 @@ fn use_refresh(player: &Player, pace: Pace, is_stale: Rc<dyn Fn() -> bool>) {
         refresh.emit(0);
         move || drop(subscription)
     });
-}
-
-/// A button that does one thing. A function and not a component, since each
-/// component costs kilobytes. `name` is for tests and style.
-pub fn button(label: &str, name: &str, title: &'static str, onclick: Callback<()>) -> Html {
-    button_if(true, label, name, title, onclick)
-}
-
-/// A button that can be used only when `enabled`.
-pub fn button_if(
-    enabled: bool,
-    label: &str,
-    name: &str,
-    title: &'static str,
-    onclick: Callback<()>,
-) -> Html {
-    let onclick = Callback::from(move |_: MouseEvent| onclick.emit(()));
-    html! {
-        <button type="button" class="button" data-action={name.to_owned()} {title}
-            disabled={!enabled} {onclick}>{ label }</button>
-    }
-}
-
-/// Something that is activated by click, Enter or Space, on elements that are
-/// no buttons by nature.
-pub fn on_activate(callback: Callback<()>) -> (Callback<MouseEvent>, Callback<KeyboardEvent>) {
-    let click = {
-        let callback = callback.clone();
-        Callback::from(move |event: MouseEvent| {
-            event.stop_propagation();
-            callback.emit(());
-        })
-    };
-    let key = Callback::from(move |event: KeyboardEvent| {
-        if matches!(event.key().as_str(), "Enter" | " ") {
-            event.prevent_default();
-            event.stop_propagation();
-            callback.emit(());
-        }
-    });
-    (click, key)
 }

@@ -37,7 +37,7 @@ fn fetch() -> Result<Find, wasm_split_helpers::SplitLoaderError> {
 #[cfg(feature = "split")]
 pub(crate) fn convict(threat: Threat, then: impl FnOnce(Conviction) + 'static) {
     wasm_bindgen_futures::spawn_local(async move {
-        if crate::rest::arrives().await
+        if crate::browser::rest::arrives().await
             && let Ok(find) = fetch().await
             && let Some(conviction) = find(threat)
         {

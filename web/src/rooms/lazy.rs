@@ -19,16 +19,15 @@ use raftworks_view::why::{AnswerView, questions};
 use raftworks_view::{Playhead, Selection, words};
 use yew::prelude::*;
 
-use crate::parts::branches::Branches;
+use crate::panels;
 use crate::player::Player;
-use crate::rooms::{break_it, elections, figure, labs, speed, threats, timeouts, worlds};
+use crate::rooms::{break_it, elections, failure, figure, labs, speed, threats, timeouts, worlds};
 use crate::ui::Ui;
-use crate::{harm, panels};
 
 /// The ways into what is fetched later, and the only ones: what is called by its
 /// own name is part of the first download.
 #[derive(Clone, Copy)]
-pub(crate) struct Later {
+pub(crate) struct Lazy {
     /// The panel that is open.
     pub(crate) panel: fn(&Ui) -> Html,
     /// The dialog that is open, if one is.
@@ -48,7 +47,7 @@ pub(crate) struct Later {
     /// What went wrong in a run.
     pub(crate) broken: fn(&Run) -> Option<Broken>,
     /// The same in place of the sentence.
-    pub(crate) tell_harm: fn(&Player, &Broken) -> Html,
+    pub(crate) tell_failure: fn(&Player, &Broken) -> Html,
     /// The room in which rules are taken away.
     pub(crate) break_it: fn(&Ui, Option<Rc<Broken>>) -> Html,
     /// Takes a rule away, and plays what comes of it.
@@ -71,24 +70,24 @@ pub(crate) struct Later {
 type Tell<'a> = dyn Fn(&str) + 'a;
 
 /// There is one of it, or none.
-impl PartialEq for Later {
-    fn eq(&self, _: &Later) -> bool {
+impl PartialEq for Lazy {
+    fn eq(&self, _: &Lazy) -> bool {
         true
     }
 }
 
-fn all() -> Later {
-    Later {
+fn all() -> Lazy {
+    Lazy {
         panel: panels::panel,
         dialog: panels::dialog,
         projection: panels::projection,
         about: |run, head, selection| about(run.world(), head.time_us, selection),
-        branches: |ui| html! { <Branches ..ui.clone() /> },
+        branches: panels::branch_menu,
         report,
         questions,
         answer: panels::answer_now,
         broken,
-        tell_harm: harm::tell_harm,
+        tell_failure: failure::tell_failure,
         break_it: break_it::room,
         take_away: break_it::take_away,
         what_if: raftworks_view::labs::lab,
@@ -109,20 +108,20 @@ fn all() -> Later {
 
 /// Where the program is cut.
 #[cfg(feature = "split")]
-#[wasm_split_helpers::wasm_split(later, fallible)]
-fn fetch() -> Result<Later, wasm_split_helpers::SplitLoaderError> {
+#[wasm_split_helpers::wasm_split(lazy, fallible)]
+fn fetch() -> Result<Lazy, wasm_split_helpers::SplitLoaderError> {
     Ok(all())
 }
 
 /// Does something with it as soon as it is there, or else tells that it could not be
 /// fetched. The next time it is tried again.
 #[cfg(feature = "split")]
-pub(crate) fn with(act: impl FnOnce(Later) + 'static, missing: Callback<()>) {
+pub(crate) fn with(act: impl FnOnce(Lazy) + 'static, missing: Callback<()>) {
     wasm_bindgen_futures::spawn_local(async move {
-        if crate::rest::arrives().await
-            && let Ok(later) = fetch().await
+        if crate::browser::rest::arrives().await
+            && let Ok(lazy) = fetch().await
         {
-            act(later);
+            act(lazy);
         } else {
             missing.emit(());
         }
@@ -131,17 +130,17 @@ pub(crate) fn with(act: impl FnOnce(Later) + 'static, missing: Callback<()>) {
 
 /// The same when everything is there.
 #[cfg(not(feature = "split"))]
-pub(crate) fn with(act: impl FnOnce(Later) + 'static, _: Callback<()>) {
+pub(crate) fn with(act: impl FnOnce(Lazy) + 'static, _: Callback<()>) {
     act(all());
 }
 
 /// What is there of it; it is fetched when it is wanted.
 #[hook]
-pub(crate) fn use_later(ui: &Ui, wanted: bool) -> Option<Later> {
-    let later = use_state(|| (!cfg!(feature = "split")).then(all));
-    let setter = later.setter();
+pub(crate) fn use_lazy(ui: &Ui, wanted: bool) -> Option<Lazy> {
+    let lazy = use_state(|| (!cfg!(feature = "split")).then(all));
+    let setter = lazy.setter();
     let (player, run) = (ui.player.clone(), ui.run.clone());
-    use_effect_with((wanted, later.is_some()), move |(wanted, there)| {
+    use_effect_with((wanted, lazy.is_some()), move |(wanted, there)| {
         if *wanted && !there {
             let missing = Callback::from(move |()| {
                 // A dialog that did not come can be opened again, and letters are keys again.
@@ -149,8 +148,8 @@ pub(crate) fn use_later(ui: &Ui, wanted: bool) -> Option<Later> {
                 run.emit(Command::Page(Change::Close));
                 player.notify(|| words::page().later_missing.to_owned());
             });
-            with(move |later| setter.set(Some(later)), missing);
+            with(move |lazy| setter.set(Some(lazy)), missing);
         }
     });
-    *later
+    *lazy
 }
