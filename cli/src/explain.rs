@@ -44,14 +44,14 @@ struct Help {
 
 /// Follows a run, and tells it.
 #[derive(Default)]
-pub(crate) struct Story {
+pub(crate) struct Narrator {
     captions: u32,
     /// With how many situations there were before each.
     texts: Vec<(usize, Time, String)>,
     situations: Vec<(Time, Situation)>,
 }
 
-impl Story {
+impl Narrator {
     /// Looks at the run, before its first event and after each.
     pub(crate) fn observe(&mut self, run: &Run) {
         let (world, now) = (run.world(), situation(run));

@@ -13,7 +13,7 @@ use raftworks_sim::trace::json::{json_line, said_so_far};
 use raftworks_sim::{Run, Time, World};
 
 use crate::exit::{good_if, say};
-use crate::explain::{Story, Told};
+use crate::explain::{Narrator, Told};
 use crate::input::cannot;
 use crate::played::Played;
 use crate::report;
@@ -99,7 +99,7 @@ fn replay(arguments: &RunArguments) -> Result<Outcome, String> {
     let until = arguments.until.unwrap_or(end);
     let mut judge = Judge::new(Arc::clone(&scenario));
     judge.observe(run.world());
-    let mut story = arguments.explain.then(Story::default);
+    let mut story = arguments.explain.then(Narrator::default);
     if let Some(story) = &mut story {
         story.observe(&run);
     }

@@ -4,19 +4,19 @@ use raftworks_sim::{ConfigurationError, DisjointQuorums, Members, Quorums, Serve
 
 /// What comes of quorums that share no server.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Harm {
+pub enum Risk {
     /// Both elect a leader in the same term.
     TwoLeaders,
     /// The first elects a leader that knows nothing of what the second committed.
     LostWrite,
 }
 
-impl Harm {
+impl Risk {
     /// The rule of Raft against it: a known run shows what happens without.
     pub fn rule(self) -> &'static str {
         match self {
-            Harm::TwoLeaders => "strict-majority",
-            Harm::LostWrite => "commit-majority",
+            Risk::TwoLeaders => "strict-majority",
+            Risk::LostWrite => "commit-majority",
         }
     }
 }
@@ -25,7 +25,7 @@ impl Harm {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Apart {
     /// What comes of it.
-    pub harm: Harm,
+    pub risk: Risk,
     /// Who they are.
     pub quorums: [Vec<ServerId>; 2],
 }
@@ -35,10 +35,10 @@ pub fn too_small(voters: &[ServerId], sizes: Quorums) -> Option<Apart> {
     let members = Members::new(voters.to_vec()).ok()?;
     match members.with_quorums(sizes) {
         Err(ConfigurationError::Disjoint(DisjointQuorums(first, second))) => Some(Apart {
-            harm: if 2 * sizes.election <= voters.len() {
-                Harm::TwoLeaders
+            risk: if 2 * sizes.election <= voters.len() {
+                Risk::TwoLeaders
             } else {
-                Harm::LostWrite
+                Risk::LostWrite
             },
             quorums: [first, second],
         }),
@@ -52,7 +52,7 @@ pub fn recounted(heard: &[ServerId], silent: &[ServerId]) -> Option<Apart> {
     let majority = |side: &[ServerId]| side.iter().copied().take(side.len() / 2 + 1).collect();
     let has_both = !heard.is_empty() && !silent.is_empty();
     has_both.then(|| Apart {
-        harm: Harm::TwoLeaders,
+        risk: Risk::TwoLeaders,
         quorums: [majority(heard), majority(silent)],
     })
 }
@@ -67,19 +67,19 @@ mod tests {
 
     #[test]
     fn in_raft_elections_must_meet_each_other_and_every_commit() {
-        let harm = |election, commit| {
+        let risk = |election, commit| {
             let apart = too_small(&ids(1..=5), Quorums { election, commit })?;
             let [first, second] = &apart.quorums;
             assert!(first.iter().all(|id| !second.contains(id)), "{apart:?}");
-            Some((apart.harm, first.len(), second.len()))
+            Some((apart.risk, first.len(), second.len()))
         };
         for safe in [(3, 3), (4, 2), (5, 1)] {
-            assert_eq!(harm(safe.0, safe.1), None, "{safe:?}");
+            assert_eq!(risk(safe.0, safe.1), None, "{safe:?}");
         }
         // Paxos would allow the second.
-        assert_eq!(harm(2, 2), Some((Harm::TwoLeaders, 2, 2)));
-        assert_eq!(harm(2, 4), Some((Harm::TwoLeaders, 2, 2)));
-        assert_eq!(harm(3, 2), Some((Harm::LostWrite, 3, 2)));
+        assert_eq!(risk(2, 2), Some((Risk::TwoLeaders, 2, 2)));
+        assert_eq!(risk(2, 4), Some((Risk::TwoLeaders, 2, 2)));
+        assert_eq!(risk(3, 2), Some((Risk::LostWrite, 3, 2)));
     }
 
     #[test]
@@ -95,8 +95,8 @@ mod tests {
 
     #[test]
     fn the_rules_are_there() {
-        for harm in [Harm::TwoLeaders, Harm::LostWrite] {
-            assert!(raftworks_sim::Rule::find(harm.rule()).is_some());
+        for risk in [Risk::TwoLeaders, Risk::LostWrite] {
+            assert!(raftworks_sim::Rule::find(risk.rule()).is_some());
         }
     }
 }

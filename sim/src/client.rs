@@ -36,7 +36,7 @@ pub enum ReadMode {
 
 /// What a client asks for.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Ask {
+pub enum Invocation {
     /// Something that goes through the log: a write, a compare-and-set, or a
     /// read that is an entry.
     Command(Command),
@@ -51,30 +51,30 @@ pub enum Ask {
     },
 }
 
-impl Ask {
+impl Invocation {
     /// Which of the client's requests this is.
     pub fn sequence(&self) -> u64 {
         match self {
-            Ask::Command(command) => command.sequence(),
-            Ask::Read { sequence, .. } => *sequence,
+            Invocation::Command(command) => command.sequence(),
+            Invocation::Read { sequence, .. } => *sequence,
         }
     }
 
     /// The key that it is about.
     pub fn key(&self) -> &str {
         match self {
-            Ask::Command(command) => command.key(),
-            Ask::Read { key, .. } => key,
+            Invocation::Command(command) => command.key(),
+            Invocation::Read { key, .. } => key,
         }
     }
 }
 
 /// In few words: `x=5`, or `x?`.
-impl std::fmt::Display for Ask {
+impl std::fmt::Display for Invocation {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Ask::Command(command) => command.fmt(f),
-            Ask::Read { key, .. } => write!(f, "{key}?"),
+            Invocation::Command(command) => command.fmt(f),
+            Invocation::Read { key, .. } => write!(f, "{key}?"),
         }
     }
 }
@@ -85,7 +85,7 @@ pub struct Request {
     /// Who asks.
     pub client: ClientId,
     /// What for.
-    pub ask: Ask,
+    pub invocation: Invocation,
 }
 
 /// A server's answer to a request.
@@ -132,7 +132,7 @@ pub enum Answer {
 #[derive(Clone, Debug)]
 pub struct Operation {
     /// What it asks for.
-    pub ask: Ask,
+    pub invocation: Invocation,
     /// Its number in the history, once the client has asked.
     pub(crate) record: u64,
     /// When the client first asked, once it has.
@@ -155,9 +155,9 @@ pub struct Operation {
 }
 
 impl Operation {
-    pub(crate) fn new(ask: Ask, to: ServerId) -> Operation {
+    pub(crate) fn new(invocation: Invocation, to: ServerId) -> Operation {
         Operation {
-            ask,
+            invocation,
             record: 0,
             asked_at: None,
             asked: to,
@@ -196,7 +196,7 @@ pub struct Client {
     pub(crate) known: Vec<Option<Arc<str>>>,
     pub(crate) completed: u64,
     pub(crate) abandoned: u64,
-    pub(crate) last_completed: Option<(Ask, Answer)>,
+    pub(crate) last_completed: Option<(Invocation, Answer)>,
 }
 
 impl Client {
@@ -272,7 +272,7 @@ impl Client {
     }
 
     /// The operation that it completed last, and the answer.
-    pub fn last_completed(&self) -> Option<&(Ask, Answer)> {
+    pub fn last_completed(&self) -> Option<&(Invocation, Answer)> {
         self.last_completed.as_ref()
     }
 
@@ -280,7 +280,7 @@ impl Client {
     /// has this number.
     pub(crate) fn unanswered(&self, next: u64) -> u64 {
         let commands = self.under_way.iter().filter_map(|operation| {
-            let Ask::Command(command) = &operation.ask else {
+            let Invocation::Command(command) = &operation.invocation else {
                 return None;
             };
             Some(command.sequence())
@@ -289,14 +289,14 @@ impl Client {
     }
 
     /// It knows now what a key holds, and how it knows that.
-    pub(crate) fn learn(&mut self, ask: &Ask, answer: &Answer) {
+    pub(crate) fn learn(&mut self, invocation: &Invocation, answer: &Answer) {
         let value = match answer {
             Answer::Value { value, .. } => value.clone(),
-            Answer::Done { outcome, .. } => match (outcome, ask) {
+            Answer::Done { outcome, .. } => match (outcome, invocation) {
                 (Outcome::Unequal { current: value } | Outcome::Value { value }, _) => {
                     value.clone()
                 }
-                (Outcome::Done, Ask::Command(command)) => match command.change() {
+                (Outcome::Done, Invocation::Command(command)) => match command.change() {
                     Change::Set { value } | Change::CompareAndSet { value, .. } => {
                         Some(Arc::clone(value))
                     }
@@ -306,7 +306,7 @@ impl Client {
             },
             _ => return,
         };
-        let key = ask.key();
+        let key = invocation.key();
         let place = self.keys.iter().position(|known| &**known == key);
         if let Some(known) = place.and_then(|place| self.known.get_mut(place)) {
             *known = value;

@@ -169,7 +169,7 @@ impl Packet {
                 Body::InstallSnapshot { data, .. } => data.len() as u64,
                 _ => 0,
             },
-            Packet::Request(request) => request.ask.key().len() as u64,
+            Packet::Request(request) => request.invocation.key().len() as u64,
             Packet::Response(_) => 0,
             Packet::Key { .. } => 32,
         };

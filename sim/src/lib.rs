@@ -74,7 +74,7 @@ pub use check::{
     ConfigurationRule, Detail, Linearizability, PROPERTIES, Property, Severity, SnapshotFault,
     Suspicion, Violation,
 };
-pub use client::{Answer, Ask, Client, ClientId, Operation, ReadMode, Request, Response};
+pub use client::{Answer, Client, ClientId, Invocation, Operation, ReadMode, Request, Response};
 pub use clock::Clock;
 pub use command::{Change, Command, Outcome};
 pub use coverage::{Coverage, Covered};

@@ -10,7 +10,7 @@ use raftworks_core::{Body, CommitReason, Note, Role, ServerId, Term, Time};
 
 use crate::action::{Action, Author};
 use crate::chunked::Chunked;
-use crate::client::{Answer, Ask};
+use crate::client::{Answer, Invocation};
 use crate::event::{Effect, Event, EventKind, LossReason};
 use crate::fault::Fault;
 use crate::flight::{Address, MESSAGE_KINDS, MessageId, MessageKind, Packet};
@@ -413,8 +413,8 @@ fn carry(brief: &mut Brief, world: &World, id: MessageId, packet: &Packet) {
             _ => (0, 0, false),
         },
         Packet::Request(request) => {
-            let reads = matches!(request.ask, Ask::Read { .. });
-            (request.ask.sequence(), reads.into(), false)
+            let reads = matches!(request.invocation, Invocation::Read { .. });
+            (request.invocation.sequence(), reads.into(), false)
         }
         Packet::Response(response) => {
             let done = matches!(response.answer, Answer::Done { .. } | Answer::Value { .. });

@@ -87,12 +87,12 @@ struct Session {
     /// The client has answers to all of its commands before this one.
     unanswered: u64,
     /// The answers to those from there on that were applied, in order.
-    answers: Vec<Kept>,
+    answers: Vec<CachedAnswer>,
 }
 
 /// An answer that is kept, and what it is in the hash of the state machine.
 #[derive(Clone, Debug)]
-struct Kept {
+struct CachedAnswer {
     sequence: u64,
     outcome: Outcome,
     hash: u64,
@@ -117,11 +117,11 @@ impl Session {
             digest.remove(hash_of_unanswered(client, self.unanswered));
             digest.add(hash_of_unanswered(client, first));
             self.unanswered = first;
-            self.answers.retain(|kept| {
-                if kept.sequence < first {
-                    digest.remove(kept.hash);
+            self.answers.retain(|cached| {
+                if cached.sequence < first {
+                    digest.remove(cached.hash);
                 }
-                kept.sequence >= first
+                cached.sequence >= first
             });
         }
         let sequence = command.sequence();
@@ -129,13 +129,13 @@ impl Session {
             return Some(Outcome::Forgotten);
         }
         let place = self.place_of(sequence);
-        let kept = self.answers.get(place)?;
-        (kept.sequence == sequence).then(|| kept.outcome.clone())
+        let cached = self.answers.get(place)?;
+        (cached.sequence == sequence).then(|| cached.outcome.clone())
     }
 
     fn place_of(&self, sequence: u64) -> usize {
         self.answers
-            .partition_point(|kept| kept.sequence < sequence)
+            .partition_point(|cached| cached.sequence < sequence)
     }
 
     /// Keeps an answer of this client's.
@@ -148,12 +148,12 @@ impl Session {
     ) {
         let hash = hash_of_answer(client, sequence, &outcome);
         digest.add(hash);
-        let kept = Kept {
+        let cached = CachedAnswer {
             sequence,
             outcome,
             hash,
         };
-        self.answers.insert(self.place_of(sequence), kept);
+        self.answers.insert(self.place_of(sequence), cached);
     }
 }
 
@@ -212,7 +212,7 @@ impl Store {
     /// The latest command applied for each client.
     pub fn sessions(&self) -> impl Iterator<Item = (ClientId, u64)> + '_ {
         self.sessions.iter().map(|(&client, session)| {
-            let last = session.answers.last().map(|kept| kept.sequence);
+            let last = session.answers.last().map(|cached| cached.sequence);
             (client, last.unwrap_or(session.unanswered.saturating_sub(1)))
         })
     }
@@ -221,7 +221,9 @@ impl Store {
     pub fn answers(&self, client: ClientId) -> impl Iterator<Item = (u64, &Outcome)> {
         let session = self.sessions.get(&client);
         let answers = session.map_or(&[][..], |session| &session.answers);
-        answers.iter().map(|kept| (kept.sequence, &kept.outcome))
+        answers
+            .iter()
+            .map(|cached| (cached.sequence, &cached.outcome))
     }
 }
 

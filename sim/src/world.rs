@@ -3,7 +3,7 @@
 //!
 //! This file owns the state and the choice of the next event (by the times in `agenda`). What
 //! happens inside a server is in `drive`, what clients do in `ask`, what servers do for them in
-//! `serve`, what was found out in `found`, what readers and scenarios do in `act` and `admin`, what a scenario says and asks for in `story`, how faults end in `settle`, whom
+//! `serve`, what was found out in `found`, what readers and scenarios do in `act` and `admin`, what a scenario says and asks for in `script`, how faults end in `settle`, whom
 //! actions mean in `select`, what an attacker does and what stops it in `attacker`, how servers agree on keys in `handshake`, and what of an event goes into the digest in `fingerprint`.
 
 mod act;
@@ -19,15 +19,15 @@ mod handshake;
 mod hindrance;
 mod link_faults;
 mod requests;
+mod script;
 mod select;
 mod serve;
 mod settle;
-mod story;
 mod upcoming;
 
 pub(crate) use fingerprint::{configuration_hash, hash_of};
+pub use script::{Caption, Invitation};
 pub use settle::Calm;
-pub use story::{Caption, Invitation};
 pub use upcoming::{Coming, Upcoming};
 
 use std::sync::Arc;

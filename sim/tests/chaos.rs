@@ -107,7 +107,7 @@ fn change(servers: u64) -> impl Strategy<Value = MemberChange> {
 }
 
 /// What an administrator and a reader do meanwhile.
-fn duty(servers: u64) -> impl Strategy<Value = Action> {
+fn maintenance_action(servers: u64) -> impl Strategy<Value = Action> {
     let who = move || some_servers(servers);
     let mode = prop::sample::select(vec![ReadMode::Index, ReadMode::Index, ReadMode::Lease]);
     let key = prop::sample::select(vec!["x", "y", "z"]).prop_map(str::to_owned);
@@ -235,13 +235,14 @@ fn step(time_us: u64, action: Action) -> Step {
 fn chaos() -> impl Strategy<Value = Scenario> {
     (cluster(), any::<u64>()).prop_flat_map(|(cluster, seed)| {
         // Without stickiness, who is removed disturbs the others for ever.
-        let duties = if cluster.options.stickiness { 30 } else { 0 };
+        let maintenance = if cluster.options.stickiness { 30 } else { 0 };
         let servers = cluster.servers;
         let any_fault = prop_oneof![6 => fault(servers), 1 => weather(servers)];
         let faults = prop::collection::vec((0..CHAOS_US, any_fault), 0..40);
-        let duties = prop::collection::vec((0..CHAOS_US, duty(servers)), 0..=duties);
-        let faults = (faults, duties).prop_map(|(mut faults, duties)| {
-            faults.extend(duties);
+        let maintenance =
+            prop::collection::vec((0..CHAOS_US, maintenance_action(servers)), 0..=maintenance);
+        let faults = (faults, maintenance).prop_map(|(mut faults, maintenance)| {
+            faults.extend(maintenance);
             faults
         });
         faults.prop_map(move |faults| {

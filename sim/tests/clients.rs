@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
-    Answer, Ask, Effect, EventKind, Hindrance, Outcome, Payload, Run, Scenario, Skipped, Time,
+    Answer, Effect, EventKind, Hindrance, Invocation, Outcome, Payload, Run, Scenario, Skipped,
+    Time,
 };
 
 fn run(text: &str) -> Run {
@@ -136,7 +137,10 @@ fn who_gives_up_goes_on_with_the_next() {
     let client = &run.world().clients()[0];
     assert_eq!((client.abandoned(), client.completed()), (1, 0));
     assert_eq!(
-        client.current().map(|o| o.ask.to_string()).as_deref(),
+        client
+            .current()
+            .map(|o| o.invocation.to_string())
+            .as_deref(),
         Some("x=2")
     );
     let later = run.world().now().after_us(500_000);
@@ -195,7 +199,7 @@ fn shares_of_operations_come_out() {
                 continue;
             }
             let client = &run.world().clients()[1];
-            let Some(Ask::Command(command)) = client.current().map(|o| &o.ask) else {
+            let Some(Invocation::Command(command)) = client.current().map(|o| &o.invocation) else {
                 panic!("everything goes through the log");
             };
             keys.insert(command.key().to_owned());

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use raftworks_sim::history::{End, Investigation};
 use raftworks_sim::linearizability::{Search, Step, Verdict};
-use raftworks_sim::{Ask, Detail, Outcome, Property, Run, Scenario, Time, Told};
+use raftworks_sim::{Detail, Invocation, Outcome, Property, Run, Scenario, Time, Told};
 
 /// Clients of every kind, and faults.
 const BUSY: &str = "servers 5\nloss 5%\nduplicate 10%\noption snapshots 40\n\
@@ -35,7 +35,10 @@ fn the_log_explains_every_answer_and_a_search_agrees() {
         assert_eq!(verdict.told, Told::Linearizable);
         assert!(verdict.searched.is_empty(), "no search was needed");
         let history = world.history();
-        let keys: BTreeSet<&str> = history.records().map(|record| record.ask.key()).collect();
+        let keys: BTreeSet<&str> = history
+            .records()
+            .map(|record| record.invocation.key())
+            .collect();
         assert_eq!(keys.len(), 4);
         for key in keys {
             let mut investigation = Investigation::new(history, key);
@@ -60,7 +63,7 @@ fn every_operation_is_recorded_from_its_beginning_to_its_end() {
     let mut answered = 0;
     for (record, number) in history.records().zip(0..) {
         assert_eq!(record.number, number);
-        let same = history.of_client(record.client, record.ask.sequence());
+        let same = history.of_client(record.client, record.invocation.sequence());
         assert_eq!(same, Some(record));
         assert!(record.asked.count() > 0);
         match &record.end {
@@ -74,7 +77,7 @@ fn every_operation_is_recorded_from_its_beginning_to_its_end() {
             End::Answered { at, outcome, .. } => {
                 assert!(*at > record.invoked);
                 answered += 1;
-                if matches!(record.ask, Ask::Command(_)) {
+                if matches!(record.invocation, Invocation::Command(_)) {
                     let effect = record.effect.as_ref().expect("it took effect");
                     assert_eq!(effect.outcome, *outcome);
                 } else {
@@ -173,7 +176,9 @@ fn a_broken_rule_is_found_by_the_log_and_confirmed_by_the_search() {
     let history = world.history();
     let asks = |numbers: &[u64]| -> Vec<String> {
         let records = numbers.iter().filter_map(|&number| history.get(number));
-        records.map(|record| record.ask.to_string()).collect()
+        records
+            .map(|record| record.invocation.to_string())
+            .collect()
     };
     assert_eq!(asks(&explanation.order), ["x=1", "x=2"]);
     let named = [explanation.stuck, explanation.conflict].map(|n| n.expect("it is named"));

@@ -5,11 +5,11 @@
 //! two leaders. The story is that of the harm.
 
 mod decisive;
-mod harm;
+mod failure;
 mod steps;
 mod stuck;
 
-pub use harm::{harm_without, worst};
+pub use failure::{failure_without, worst};
 
 use raftworks_sim::{
     Detail, Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation,
@@ -37,7 +37,7 @@ pub struct Broken {
 
 impl Broken {
     /// The event that did the harm: there time stops.
-    pub fn harm(&self) -> u64 {
+    pub fn failed_at(&self) -> u64 {
         self.steps.last().map_or(0, |step| step.event)
     }
 }
@@ -60,8 +60,8 @@ pub struct StepView {
 /// is. While a rule is missing, a step of which nothing comes is no reason to stop.
 ///
 /// This can take milliseconds: ask when something new has failed, and not in every frame.
-pub fn harm(run: &Run) -> Option<u64> {
-    match harm::found(run) {
+pub fn failure(run: &Run) -> Option<u64> {
+    match failure::found(run) {
         Some(violation) => Some(violation.event),
         None => stuck::stuck(run).and_then(|_| end(run)),
     }
@@ -69,7 +69,7 @@ pub fn harm(run: &Run) -> Option<u64> {
 
 /// What went wrong in a run, if anything did harm.
 pub fn broken(run: &Run) -> Option<Broken> {
-    match harm::found(run) {
+    match failure::found(run) {
         Some(found) => {
             let mut run = run.fork();
             run.seek(found.event + 1);
@@ -88,7 +88,7 @@ fn violated(run: &Run, found: &Violation) -> Broken {
         .flatten();
     let guilty = missing.map_or(lie.unwrap_or(first.event), |(_, event)| event);
     let moments = steps::moments(run, &About::new(&found.detail), guilty, found.event);
-    let (headline, then) = words::harm(&found.detail);
+    let (headline, then) = words::failure(&found.detail);
     let mut wrong = marked(&found.detail);
     let lied = moments
         .iter()
@@ -118,7 +118,7 @@ fn violated(run: &Run, found: &Violation) -> Broken {
     };
     let mut steps = steps(&moments, guilty, &fault, &says_no);
     if let Some(last) = moments.last() {
-        tell_harm(&mut steps, &last.event, &found.detail);
+        tell_failure(&mut steps, &last.event, &found.detail);
     }
     Broken {
         headline,
@@ -177,9 +177,9 @@ fn steps(moments: &[Moment], guilty: u64, fault: &str, says_no: &str) -> Vec<Ste
 
 /// Says of the last step what harm it does, where the event alone does not. The guilty step
 /// can be the harm itself.
-fn tell_harm(steps: &mut Vec<StepView>, event: &Event, seen: &Detail) {
+fn tell_failure(steps: &mut Vec<StepView>, event: &Event, seen: &Detail) {
     let words = words::broken();
-    let harm = match seen {
+    let failure = match seen {
         Detail::TwoLeaders { second, term, .. } => words.leads_too.with([second, term]),
         Detail::AppliedDifferently { server, index } | Detail::StatesDiffer { server, index } => {
             words.applies_other.with([server, index])
@@ -188,11 +188,11 @@ fn tell_harm(steps: &mut Vec<StepView>, event: &Event, seen: &Detail) {
         _ => return,
     };
     match steps.last_mut() {
-        Some(last) if last.says_no.is_none() => last.sentence = harm,
+        Some(last) if last.says_no.is_none() => last.sentence = failure,
         _ => steps.push(StepView {
             event: event.number,
             time_us: event.time.0,
-            sentence: harm,
+            sentence: failure,
             says_no: None,
         }),
     }

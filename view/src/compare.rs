@@ -2,7 +2,7 @@
 
 use raftworks_sim::{ClusterSettings, Host, Run, ServerId, Setting, Span};
 
-use crate::tree::{Branch, Kept, Tree};
+use crate::tree::{Branch, SavedRun, Tree};
 use crate::words;
 
 /// A branch as the reader sees it.
@@ -21,10 +21,10 @@ pub struct BranchView {
 }
 
 /// All branches, the oldest first.
-pub fn branches(tree: &Tree<Kept>, run: &Run) -> Vec<BranchView> {
+pub fn branches(tree: &Tree<SavedRun>, run: &Run) -> Vec<BranchView> {
     let branches = tree.branches().iter();
     let view = branches.map(|branch| {
-        let run = branch.kept.as_ref().map_or(run, |kept| &kept.run);
+        let run = branch.stored.as_ref().map_or(run, |stored| &stored.run);
         let left = branch.fork.and_then(|fork| {
             let brief = run.outline()?.briefs().get(fork.moment as usize)?;
             Some((name_of(tree.get(fork.of)?), brief.time.0))

@@ -17,7 +17,7 @@ const MOST_SENTENCES: usize = 400;
 /// The sentences of events that were looked at lately.
 #[derive(Clone, Debug, Default)]
 pub struct Sentences {
-    story: (u64, Language),
+    generation: (u64, Language),
     known: BTreeMap<u64, String>,
 }
 
@@ -61,11 +61,11 @@ pub struct EventsView {
 
 impl Sentences {
     /// Finds the sentences of these events, which are in order.
-    fn learn(&mut self, run: &Run, story: u64, numbers: &[u64]) {
-        let story = (story, words::language());
-        if self.story != story || self.known.len() > MOST_SENTENCES {
+    fn learn(&mut self, run: &Run, generation: u64, numbers: &[u64]) {
+        let generation = (generation, words::language());
+        if self.generation != generation || self.known.len() > MOST_SENTENCES {
             self.known.clear();
-            self.story = story;
+            self.generation = generation;
         }
         let missing = numbers
             .iter()
@@ -92,7 +92,7 @@ pub fn events(
     matches: Option<&[u32]>,
     (first, count, row_px): (Option<u64>, u64, f64),
     sentences: &mut Sentences,
-    story: u64,
+    generation: u64,
 ) -> EventsView {
     let Some(outline) = run.outline() else {
         return EventsView::default();
@@ -116,7 +116,7 @@ pub fn events(
         Some(all) => all.get(row as usize).map_or(0, |&number| number.into()),
     };
     let numbers: Vec<u64> = places.clone().map(number_of).collect();
-    sentences.learn(run, story, &numbers);
+    sentences.learn(run, generation, &numbers);
     let servers = run.world().hosts().len();
     let rows = places.zip(numbers).filter_map(|(row, number)| {
         let brief = outline.briefs().get(number as usize)?;
@@ -179,18 +179,18 @@ mod tests {
     }
 
     #[test]
-    fn matches_are_listed_alone_and_another_story_has_other_sentences() {
+    fn matches_are_listed_alone_and_another_generation_has_other_sentences() {
         let mut run = run_of("servers 3\nclient pause 5ms\n", 3_000_000);
         let mut scan = Scan::new(read("kind:commit").unwrap());
         while !scan.advance(&run, u64::MAX) {}
         let mut sentences = Sentences::default();
-        let list = |run: &Run, sentences: &mut Sentences, story| {
+        let list = |run: &Run, sentences: &mut Sentences, generation| {
             events(
                 run,
                 Some(scan.matches()),
                 (Some(3), 5, 28.0),
                 sentences,
-                story,
+                generation,
             )
         };
         let view = list(&run, &mut sentences, 0);

@@ -242,14 +242,14 @@ fn client(world: &World, id: u32) -> InspectorView {
         field(words.takes_for_leader, &hint),
     ];
     if let Some(operation) = client.current() {
-        fields.push(field(words.waits_for, &operation.ask));
+        fields.push(field(words.waits_for, &operation.invocation));
         fields.push(field(words.asked, &words.server.with([&operation.asked])));
         fields.push(field(words.attempts, &operation.attempts));
     }
-    if let Some((ask, answer)) = client.last_completed() {
+    if let Some((invocation, answer)) = client.last_completed() {
         fields.push(field(
             words.last,
-            &&format!("{ask}: {}", words::answer_name(answer)),
+            &&format!("{invocation}: {}", words::answer_name(answer)),
         ));
     }
     let waiting = client.waiting().count();

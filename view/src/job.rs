@@ -13,7 +13,7 @@ use raftworks_sim::shrink::{Shrinker, Target};
 use raftworks_sim::swarm::{Found, Futures, Trouble};
 use raftworks_sim::{Action, Property, Rule, Run, Setting, Time, save};
 
-use crate::broken::harm_without;
+use crate::broken::failure_without;
 use crate::{lines, link, speed};
 
 /// After so many events the cluster does not fail easily.
@@ -106,7 +106,7 @@ impl Job {
     /// Begins; `None` when the order cannot be read, or the rule prevents no harm.
     pub fn new(order: &str) -> Option<Job> {
         let order = Order::read(order)?;
-        let property = harm_without(order.rule)?;
+        let property = failure_without(order.rule)?;
         let link = link::decode(&order.link).ok()?;
         let mut run = link.run().ok()?;
         run.act(

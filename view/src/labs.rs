@@ -14,7 +14,7 @@ pub use known::Known;
 pub use outages::{Outage, YEAR, advised, outages};
 pub use raftworks_labs::plan::Way;
 
-use raftworks_labs::overlap::{Apart, Harm};
+use raftworks_labs::overlap::{Apart, Risk};
 use raftworks_sim::{Quorums, Rule, World};
 
 use crate::command::Command;
@@ -120,19 +120,19 @@ pub fn lab(world: &World, asked: &Asked, known: &Known) -> LabView {
 }
 
 /// Marks two quorums that share no server, and leads to a run in which that does harm.
-fn harm(mut view: LabView, apart: &Apart) -> LabView {
+fn risk(mut view: LabView, apart: &Apart) -> LabView {
     let words = words::labs();
     let [first, second] = apart.quorums.each_ref().map(|ids| words::servers(ids));
-    let (headline, more) = match apart.harm {
-        Harm::TwoLeaders => (words.two_leaders, words.elected_by.with([&first, &second])),
-        Harm::LostWrite => (words.lost_write, words.unknown_to.with([&first, &second])),
+    let (headline, more) = match apart.risk {
+        Risk::TwoLeaders => (words.two_leaders, words.elected_by.with([&first, &second])),
+        Risk::LostWrite => (words.lost_write, words.unknown_to.with([&first, &second])),
     };
     headline.clone_into(&mut view.headline);
     view.more = more;
     view.picture.together = apart.quorums.to_vec();
     view.picture.is_wrong = true;
     let watch = |rule| Button::new("watch", words.watch, Command::TakeAway(rule));
-    let watch = Rule::find(apart.harm.rule()).map(watch);
+    let watch = Rule::find(apart.risk.rule()).map(watch);
     let before = std::mem::replace(&mut view.main, watch);
     view.others.splice(0..0, before);
     view

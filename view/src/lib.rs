@@ -130,7 +130,7 @@ pub fn shorten(text: &str, most: usize) -> String {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CaptionView {
     /// The scenario's words.
-    pub story: Option<Arc<str>>,
+    pub text: Option<Arc<str>>,
     /// The latest event.
     pub event: Sentence,
     /// Its number, when there is one.
@@ -147,7 +147,7 @@ pub fn told(world: &World, text: &str) -> Arc<str> {
 pub fn caption(world: &World) -> CaptionView {
     let last = world.last_event();
     CaptionView {
-        story: world.caption().map(|caption| told(world, &caption.text)),
+        text: world.caption().map(|caption| told(world, &caption.text)),
         event: last.map_or_else(words::nothing_yet, words::event_sentence),
         number: last.map(|event| event.number),
     }
@@ -231,11 +231,11 @@ mod tests {
     fn a_caption_tells_the_story_and_the_event() {
         let text = "servers 3\nwhen leader say \"Somebody leads.\"\n";
         let run = run_of(text, 0);
-        assert_eq!(caption(run.world()).story, None);
+        assert_eq!(caption(run.world()).text, None);
         assert_eq!(caption(run.world()).event, words::nothing_yet());
         let run = run_of(text, 1_000_000);
         let view = caption(run.world());
-        assert_eq!(view.story.as_deref(), Some("Somebody leads."));
+        assert_eq!(view.text.as_deref(), Some("Somebody leads."));
         assert_eq!(view.number, Some(run.moment() - 1));
     }
 

@@ -19,7 +19,7 @@ use crate::page::Room;
 use crate::{scenarios, words};
 
 pub use embed::{Embed, decode_embed};
-pub use lab::{asks, recall};
+pub use lab::{lab_query, recall};
 
 /// The version that is written.
 pub const VERSION: &str = "2";
@@ -307,8 +307,8 @@ pub fn names_room_alone(fragment: &str) -> bool {
 
 /// A link to a moment that also leads to the room in which the reader is, and asks what they
 /// ask there.
-pub fn in_room(room: Room, asks: &str, moment: &str) -> String {
-    let parts = [&["room=", room.key()].concat(), asks, moment];
+pub fn in_room(room: Room, lab_query: &str, moment: &str) -> String {
+    let parts = [&["room=", room.key()].concat(), lab_query, moment];
     let parts: Vec<&str> = parts.into_iter().filter(|part| !part.is_empty()).collect();
     parts.join("&")
 }

@@ -45,7 +45,7 @@ impl Slot {
 /// The counts of a run so far.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Metrics {
-    story: u64,
+    generation: u64,
     slot_us: u64,
     slots: Vec<Slot>,
     events: usize,
@@ -55,7 +55,7 @@ pub struct Metrics {
 impl Default for Metrics {
     fn default() -> Metrics {
         Metrics {
-            story: 0,
+            generation: 0,
             slot_us: SLOT_US,
             slots: Vec::new(),
             events: 0,
@@ -113,14 +113,14 @@ pub struct MetricsView {
 }
 
 impl Metrics {
-    /// Counts what is new. A story that changed is counted anew.
-    pub fn follow(&mut self, run: &Run, story: u64) {
+    /// Counts what is new. A generation that changed is counted anew.
+    pub fn follow(&mut self, run: &Run, generation: u64) {
         let Some(outline) = run.outline() else {
             return;
         };
-        if self.story != story {
+        if self.generation != generation {
             *self = Metrics {
-                story,
+                generation,
                 ..Metrics::default()
             };
         }
@@ -308,12 +308,12 @@ mod tests {
             }
         }
         assert_eq!(along, counted(&run));
-        // Another story is counted anew.
+        // Another generation is counted anew.
         run.seek_time(Time(1_000_000));
         run.act(Time(1_000_000), parse_action("crash all").unwrap());
         along.follow(&run, 1);
         let once = Metrics {
-            story: 1,
+            generation: 1,
             ..counted(&run)
         };
         assert_eq!(along, once);

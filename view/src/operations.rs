@@ -3,7 +3,7 @@
 //! took effect.
 
 use raftworks_sim::history::{End, Record};
-use raftworks_sim::{Ask, Index, Outcome, Run, Told, World};
+use raftworks_sim::{Index, Invocation, Outcome, Run, Told, World};
 
 use super::diagram::picture::{Around, Label, Paint, Picture, Style};
 use super::diagram::window::{Window, axis_step};
@@ -110,7 +110,7 @@ fn point(effects: &[(Index, u64)], record: &Record) -> Option<u64> {
     let End::Answered { at, index, .. } = &record.end else {
         return None;
     };
-    if !matches!(record.ask, Ask::Read { .. }) {
+    if !matches!(record.invocation, Invocation::Read { .. }) {
         return None;
     }
     // The latest command that the server had applied when it read.
@@ -166,9 +166,9 @@ impl Operations {
                 to_us: ended_us,
                 point_us: None,
                 ended: ended(record),
-                reads: is_read(&record.ask),
+                reads: is_read(&record.invocation),
                 broken: is_broken,
-                label: record.ask.to_string(),
+                label: record.invocation.to_string(),
             });
         }
         // Points are looked for only where they can be seen.
@@ -346,10 +346,10 @@ impl Operations {
     }
 }
 
-fn is_read(ask: &Ask) -> bool {
-    match ask {
-        Ask::Command(command) => matches!(command.change(), raftworks_sim::Change::Get),
-        Ask::Read { .. } => true,
+fn is_read(invocation: &Invocation) -> bool {
+    match invocation {
+        Invocation::Command(command) => matches!(command.change(), raftworks_sim::Change::Get),
+        Invocation::Read { .. } => true,
     }
 }
 

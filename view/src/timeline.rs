@@ -112,7 +112,7 @@ pub struct TimelineView {
 #[derive(Default)]
 pub struct Chart {
     /// Which run it is of, as its player tells them apart.
-    story: u64,
+    generation: u64,
     whole_us: u64,
     /// How many marks are drawn, and the last of them.
     drawn: usize,
@@ -152,15 +152,15 @@ impl Strokes {
 }
 
 impl Chart {
-    /// The scrub bar of this run. Another `story` is another run.
-    pub fn follow(&mut self, run: &Run, story: u64) -> TimelineView {
+    /// The scrub bar of this run. Another `generation` is another run.
+    pub fn follow(&mut self, run: &Run, generation: u64) -> TimelineView {
         let whole_us = whole_us(run);
         let before = self.drawn.saturating_sub(1);
-        let goes_on = (self.story, self.whole_us) == (story, whole_us)
+        let goes_on = (self.generation, self.whole_us) == (generation, whole_us)
             && run.marks_from(before).next() == self.last.as_ref().or(run.marks_from(0).next());
         if !goes_on {
             *self = Chart {
-                story,
+                generation,
                 whole_us,
                 ..Chart::default()
             };
@@ -319,14 +319,14 @@ mod tests {
             run.seek_time(raftworks_sim::Time(ms * 1_000));
             assert_eq!(chart.follow(&run, 0), timeline(&run), "at {ms} ms");
         }
-        // Whatever is done in the past, whether its player tells of another story or not.
-        for (ms, story) in [(2_500, 0), (1_500, 1), (10, 1)] {
+        // Whatever is done in the past, whether its player tells of another generation or not.
+        for (ms, generation) in [(2_500, 0), (1_500, 1), (10, 1)] {
             run.seek_time(raftworks_sim::Time(ms * 1_000));
             let crash: Action = parse_action("crash 3").unwrap();
             run.act(raftworks_sim::Time(ms * 1_000), crash);
-            assert_eq!(chart.follow(&run, story), timeline(&run), "at {ms} ms");
+            assert_eq!(chart.follow(&run, generation), timeline(&run), "at {ms} ms");
             run.seek_time(raftworks_sim::Time(6_000_000));
-            assert_eq!(chart.follow(&run, story), timeline(&run));
+            assert_eq!(chart.follow(&run, generation), timeline(&run));
         }
     }
 

@@ -15,7 +15,7 @@ pub const MOST_BRANCHES: usize = 16;
 
 /// What is kept of a branch that is not played.
 #[derive(Clone, Debug)]
-pub struct Kept {
+pub struct SavedRun {
     /// Its run.
     pub run: Run,
     /// The text that it came from.
@@ -41,7 +41,7 @@ pub struct Branch<R> {
     /// Where it left another branch.
     pub fork: Option<Fork>,
     /// What is kept of it; nothing while it is played.
-    pub kept: Option<R>,
+    pub stored: Option<R>,
 }
 
 /// All branches; one of them is played.
@@ -60,7 +60,7 @@ impl<R> Tree<R> {
                 id: 0,
                 name: name.to_owned(),
                 fork: None,
-                kept: None,
+                stored: None,
             }],
             current: 0,
             next: 1,
@@ -87,10 +87,10 @@ impl<R> Tree<R> {
     }
 
     /// Starts a branch, which is played from now on; what was played is kept.
-    pub fn fork(&mut self, name: String, moment: u64, kept: R) -> u32 {
+    pub fn fork(&mut self, name: String, moment: u64, stored: R) -> u32 {
         let of = self.current;
         if let Some(branch) = self.get_mut(of) {
-            branch.kept = Some(kept);
+            branch.stored = Some(stored);
         }
         let id = self.next;
         self.next += 1;
@@ -98,7 +98,7 @@ impl<R> Tree<R> {
             id,
             name,
             fork: Some(Fork { of, moment }),
-            kept: None,
+            stored: None,
         });
         self.current = id;
         if self.branches.len() > MOST_BRANCHES {
@@ -117,7 +117,7 @@ impl<R> Tree<R> {
     /// Without such a branch nothing changes, and what was played comes back.
     pub fn switch(&mut self, id: u32, playing: R) -> Result<R, R> {
         let taken = match self.get_mut(id) {
-            Some(branch) => branch.kept.take(),
+            Some(branch) => branch.stored.take(),
             None => None,
         };
         let Some(taken) = taken else {
@@ -125,7 +125,7 @@ impl<R> Tree<R> {
         };
         let before = self.current;
         if let Some(branch) = self.get_mut(before) {
-            branch.kept = Some(playing);
+            branch.stored = Some(playing);
         }
         self.current = id;
         Ok(taken)
@@ -181,14 +181,14 @@ mod tests {
         let mut tree = Tree::new("original");
         let one = tree.fork("crash 1".to_owned(), 100, "the first run");
         assert_eq!((tree.current(), tree.branches().len()), (one, 2));
-        assert_eq!(tree.get(0).unwrap().kept, Some("the first run"));
+        assert_eq!(tree.get(0).unwrap().stored, Some("the first run"));
         assert_eq!(tree.switch(0, "the crashed run"), Ok("the first run"));
         let two = tree.fork("crash 2".to_owned(), 50, "the first run again");
         assert_eq!(
             tree.get(two).unwrap().fork,
             Some(Fork { of: 0, moment: 50 })
         );
-        assert_eq!(tree.get(one).unwrap().kept, Some("the crashed run"));
+        assert_eq!(tree.get(one).unwrap().stored, Some("the crashed run"));
         assert_eq!(tree.switch(9, "lost?"), Err("lost?"), "nothing is lost");
         assert_eq!(
             tree.switch(two, "lost?"),
@@ -228,7 +228,7 @@ mod tests {
         let played = tree
             .branches()
             .iter()
-            .filter(|branch| branch.kept.is_none());
+            .filter(|branch| branch.stored.is_none());
         assert_eq!(played.count(), 1);
     }
 }

@@ -53,7 +53,7 @@ pub struct Heard {
     /// The client.
     pub client: u32,
     /// What it asked for: `x=5`.
-    pub ask: String,
+    pub invocation: String,
     /// What it was told, if it was.
     pub answer: Option<String>,
     /// The event in which it began, and its time.
@@ -98,7 +98,7 @@ fn told(record: &Record) -> Heard {
     };
     Heard {
         client: record.client.0,
-        ask: record.ask.to_string(),
+        invocation: record.invocation.to_string(),
         answer,
         event: record.invoked.event,
         from_us: record.invoked.time.0,
@@ -328,14 +328,14 @@ mod tests {
         let key = view.keys.iter().find(|key| key.told == view.told).unwrap();
         let (stuck, conflict) = (key.stuck.clone().unwrap(), key.conflict.clone().unwrap());
         assert!(
-            stuck.ask.ends_with('?') && stuck.answer.is_some(),
+            stuck.invocation.ends_with('?') && stuck.answer.is_some(),
             "{stuck:?}"
         );
-        assert!(conflict.ask.contains('='), "{conflict:?}");
+        assert!(conflict.invocation.contains('='), "{conflict:?}");
         assert!(!key.order.is_empty() && key.order.len() <= SHOWN);
         let text = crate::words::key_order(key);
         assert!(
-            text.contains(&stuck.ask) && text.contains(&conflict.ask),
+            text.contains(&stuck.invocation) && text.contains(&conflict.invocation),
             "{text}"
         );
     }

@@ -148,7 +148,9 @@ fn state(player: &Player) -> State {
                 .iter()
                 .map(|client| ClientState {
                     id: client.id().0,
-                    waiting_for: client.current().map(|operation| operation.ask.to_string()),
+                    waiting_for: client
+                        .current()
+                        .map(|operation| operation.invocation.to_string()),
                     asked: client.current().map(|operation| operation.asked.0),
                     completed: client.completed(),
                 })

@@ -199,7 +199,7 @@ fn save(player: &Player, file: File) {
 /// Does something with what is fetched later, or tells that it cannot be fetched.
 fn with_lazy(player: &Player, act: impl FnOnce(Lazy) + 'static) {
     let player = player.clone();
-    let missing = move |()| player.notify(|| words::page().later_missing.to_owned());
+    let missing = move |()| player.notify(|| words::page().load_failed.to_owned());
     lazy::with(act, Callback::from(missing));
 }
 
@@ -266,7 +266,7 @@ fn Site(ui: &Ui) -> Html {
                     } else if page.room == Room::Learn && !is_explored {
                         <Learn ui={ui.clone()} />
                     } else if let Some(lazy) = lazy.filter(|_| page.room == Room::BreakIt && !is_explored) {
-                        { (lazy.break_it)(ui, failure.story.clone()) }
+                        { (lazy.break_it)(ui, failure.account.clone()) }
                     } else if let (Some(lazy), Some(lab)) = (lazy, lab) {
                         { (lazy.labs)(ui, lab) }
                     } else {

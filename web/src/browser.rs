@@ -26,7 +26,7 @@ pub use focus::{
     let_go_of_buttons, press, type_ahead, typed_ahead, unless_typed,
 };
 pub use gloo_events::EventListener as Listener;
-pub use storage::{BRANCHES, CHAPTER, forget, keep, keep_in_window, kept, kept_in_window};
+pub use storage::{BRANCHES, CHAPTER, forget, load, load_for_session, store, store_for_session};
 pub use turns::{Timer, Turns, soon};
 pub use workers::Workers;
 
@@ -171,7 +171,7 @@ pub fn is_one_column() -> bool {
 }
 
 /// Scrolls as little as it takes to see this element.
-pub fn bring_into_sight(selector: &str) {
+pub fn scroll_into_view(selector: &str) {
     let element = document().and_then(|document| document.query_selector(selector).ok()?);
     let options = web_sys::ScrollIntoViewOptions::new();
     options.set_block(web_sys::ScrollLogicalPosition::Nearest);

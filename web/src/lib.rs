@@ -84,12 +84,12 @@ fn open_first(mode: Mode, player: &Player) -> Result<Page, String> {
     }
     let opened = (!fragment.is_empty()).then(|| address::open(player, &fragment));
     if let Some(Ok(())) = opened {
-        let (room, asks) = address::place_in(&fragment);
+        let (room, lab_query) = address::place_in(&fragment);
         player.set_inviting(room == Room::Learn);
-        if let Some(branches) = browser::kept_in_window(browser::BRANCHES) {
+        if let Some(branches) = browser::load_for_session(browser::BRANCHES) {
             player.restore_branches(&branches);
         }
-        return Ok(in_room(room).after(&asks));
+        return Ok(in_room(room).after(&lab_query));
     }
     rooms::learn::enter(player, Room::Learn);
     if let Some(Err(refused)) = opened {

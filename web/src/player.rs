@@ -28,7 +28,7 @@ pub use raftworks_view::Playhead;
 use raftworks_view::interest::Interests;
 use raftworks_view::link::Source;
 use raftworks_view::pace;
-use raftworks_view::tree::{Kept, Tree};
+use raftworks_view::tree::{SavedRun, Tree};
 pub use search::SearchView;
 
 /// How long a drag may simulate at a time, in milliseconds.
@@ -60,7 +60,7 @@ struct Changes {
 struct Inner {
     run: RefCell<Run>,
     source: RefCell<Source>,
-    tree: RefCell<Tree<Kept>>,
+    tree: RefCell<Tree<SavedRun>>,
     /// What was undone, the latest last.
     undone: RefCell<Vec<RunAction>>,
     time_us: Cell<f64>,
@@ -87,7 +87,7 @@ struct Inner {
     questions: questions::Questions,
     search: search::Search,
     /// Another number means that events are other ones than they were.
-    story: Cell<u64>,
+    generation: Cell<u64>,
     frames: RefCell<Option<Frames>>,
     guards: RefCell<Vec<Guard>>,
 }
@@ -162,7 +162,7 @@ impl Player {
             interests: Cell::default(),
             questions: questions::Questions::default(),
             search: search::Search::default(),
-            story: Cell::new(0),
+            generation: Cell::new(0),
             frames: RefCell::default(),
             guards: RefCell::default(),
         }))
@@ -245,12 +245,12 @@ impl Player {
 
     /// Changes whenever events are other ones than they were: what was made of them
     /// has to be made anew.
-    pub fn story(&self) -> u64 {
-        self.0.story.get()
+    pub fn generation(&self) -> u64 {
+        self.0.generation.get()
     }
 
-    fn begin_story(&self) {
-        self.0.story.set(self.0.story.get() + 1);
+    fn next_generation(&self) {
+        self.0.generation.set(self.0.generation.get() + 1);
     }
 
     fn subscription(&self) -> Subscription {

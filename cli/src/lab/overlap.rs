@@ -1,6 +1,6 @@
 //! What `raftworks lab quorum` says of quorums that need not meet.
 
-use raftworks_labs::overlap::{Apart, Harm};
+use raftworks_labs::overlap::{Apart, Risk};
 use serde::Serialize;
 
 use super::{list, numbers, tell};
@@ -14,15 +14,15 @@ struct Answer {
     /// The rule of Raft against it.
     rule: &'static str,
     #[serde(skip)]
-    harm: Harm,
+    risk: Risk,
 }
 
 /// Tells who would decide without knowing of whom.
 pub(super) fn run(apart: &Apart, json: bool) -> Result<u8, String> {
     let answer = Answer {
         disjoint_quorums: apart.quorums.each_ref().map(|ids| numbers(ids)),
-        rule: apart.harm.rule(),
-        harm: apart.harm,
+        rule: apart.risk.rule(),
+        risk: apart.risk,
     };
     tell(&answer, json, text)?;
     Ok(NOT_SO)
@@ -30,9 +30,9 @@ pub(super) fn run(apart: &Apart, json: bool) -> Result<u8, String> {
 
 fn text(answer: &Answer) -> String {
     let [first, second] = answer.disjoint_quorums.each_ref().map(|ids| list(ids, " "));
-    let means = match answer.harm {
-        Harm::TwoLeaders => format!("{first} can elect a leader, and {second} another one"),
-        Harm::LostWrite => {
+    let means = match answer.risk {
+        Risk::TwoLeaders => format!("{first} can elect a leader, and {second} another one"),
+        Risk::LostWrite => {
             format!("{first} can elect a leader that lacks what {second} committed")
         }
     };

@@ -251,7 +251,7 @@ fn act(world: &mut World, line: &Line<'_>) {
             links(world, line);
         }
         "send" => forge(world, line),
-        _ => duties(world, line),
+        _ => maintenance(world, line),
     }
 }
 
@@ -429,7 +429,7 @@ fn forge(world: &mut World, line: &Line<'_>) {
 }
 
 /// What an administrator and readers ask for.
-fn duties(world: &mut World, line: &Line<'_>) {
+fn maintenance(world: &mut World, line: &Line<'_>) {
     let id = line.number(0);
     let now: Time = world.host(id).now;
     let server = &mut world.host(id).server;

@@ -71,8 +71,8 @@ fn views(browser: &Browser<'_>, _: &Server) -> Step {
         "the sequence",
         "return !!document.querySelector('.diagram canvas')",
     )?;
-    let hands = browser.run("return document.querySelectorAll('.transport, .time').length")?;
-    equal("no hands", hands, 0.into())
+    let transport = browser.run("return document.querySelectorAll('.transport, .time').length")?;
+    equal("no transport", transport, 0.into())
 }
 
 fn turns(browser: &Browser<'_>, _: &Server) -> Step {

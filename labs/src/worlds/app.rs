@@ -258,10 +258,10 @@ impl Data {
     }
 
     /// All that it says, whichever way it came about.
-    pub fn says(&self) -> Said {
+    pub fn values(&self) -> Values {
         let names = self.names.keys();
         let owners = |name: &u64| (*name, self.names.get(name).copied().collect());
-        Said {
+        Values {
             cart: self.cart.keys().cloned().collect(),
             likes: self.likes.value(),
             balance: self.balance(),
@@ -274,7 +274,7 @@ impl Data {
 
 /// What data say, without how they came about.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Said {
+pub struct Values {
     cart: Vec<String>,
     likes: u64,
     balance: i64,

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use raftworks_sim::{ServerId, Time};
 
-use super::app::{Answer, App, Data, Said, Wish};
+use super::app::{Answer, App, Data, Values, Wish};
 
 /// The most states that are followed; with more of them nobody knows.
 const MAX_STATES: usize = 5_000;
@@ -24,7 +24,7 @@ pub(super) struct Call<'a> {
 }
 
 /// The requests that took effect and have no answer yet, and what the data say.
-type States = BTreeMap<(BTreeSet<usize>, Said), Data>;
+type States = BTreeMap<(BTreeSet<usize>, Values), Data>;
 
 /// Whether there is such an order; `None` where it would take too long to find out.
 pub(super) fn is_linearizable(app: App, calls: &[Call<'_>]) -> Option<bool> {
@@ -38,7 +38,7 @@ pub(super) fn is_linearizable(app: App, calls: &[Call<'_>]) -> Option<bool> {
     let mut moments: Vec<(Time, bool, usize)> = begins.chain(ends).collect();
     moments.sort_unstable();
     let data = Data::default();
-    let mut states = States::from([((BTreeSet::new(), data.says()), data)]);
+    let mut states = States::from([((BTreeSet::new(), data.values()), data)]);
     let mut open = BTreeSet::new();
     for (_, is_end, place) in moments {
         if !is_end {
@@ -82,7 +82,7 @@ fn after_answer(
             if call.told.is_none_or(|(_, told)| *told == answer) {
                 let mut done = done.clone();
                 done.insert(next);
-                states.insert((done, data.says()), data);
+                states.insert((done, data.values()), data);
             }
         }
     }

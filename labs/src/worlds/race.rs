@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use raftworks_sim::{
-    Ask, Change, ClientId, Effect as Seen, EventKind, Index, Run, ServerId, Time, World,
+    Change, ClientId, Effect as Seen, EventKind, Index, Invocation, Run, ServerId, Time, World,
 };
 
 use super::app::{App, Data, Wish};
@@ -117,9 +117,9 @@ impl Race {
             return;
         };
         let mut open = asking.under_way().iter();
-        let Some(Ask::Command(command)) = open
-            .find(|operation| operation.ask.sequence() == number)
-            .map(|operation| &operation.ask)
+        let Some(Invocation::Command(command)) = open
+            .find(|operation| operation.invocation.sequence() == number)
+            .map(|operation| &operation.invocation)
         else {
             return;
         };

@@ -16,7 +16,7 @@ use raftworks_core::{Index, ServerId};
 
 use super::Detail;
 use crate::chunked::Chunked;
-use crate::client::{Answer, Ask, ClientId};
+use crate::client::{Answer, ClientId, Invocation};
 use crate::command::{Change, Command, Outcome};
 use crate::history::{End, History, Moment, TookEffect};
 
@@ -113,13 +113,15 @@ struct Arrival<'a> {
 
 impl Answers {
     /// A client asks for something for the first time.
-    pub(super) fn begin(&mut self, client: ClientId, ask: &Ask, now: Moment) -> u64 {
-        let seen = self.keys.get(ask.key()).map(|key| key.seen);
+    pub(super) fn begin(&mut self, client: ClientId, invocation: &Invocation, now: Moment) -> u64 {
+        let seen = self.keys.get(invocation.key()).map(|key| key.seen);
         let must_see = seen.unwrap_or(Index::ZERO);
         let number = self
             .history
-            .begin(client, ask, now, must_see, self.answered);
-        if let (Some(effect), Ask::Command(command)) = (self.early(client, ask.sequence()), ask) {
+            .begin(client, invocation, now, must_see, self.answered);
+        if let (Some(effect), Invocation::Command(command)) =
+            (self.early(client, invocation.sequence()), invocation)
+        {
             self.history.took_effect(command, effect);
         }
         number
@@ -231,22 +233,22 @@ impl Answers {
         if record.is_stale_read() {
             return Faults::default();
         }
-        let key = match self.keys.get_mut(record.ask.key()) {
+        let key = match self.keys.get_mut(record.invocation.key()) {
             Some(key) => key,
-            None => self.keys.entry(record.ask.key().into()).or_default(),
+            None => self.keys.entry(record.invocation.key().into()).or_default(),
         };
         let arrival = Arrival {
             client: record.client,
-            sequence: record.ask.sequence(),
+            sequence: record.invocation.sequence(),
             index,
             outcome: &outcome,
             must_see: record.must_see,
             must_follow: record.must_follow,
         };
-        let (seen, faults) = match (&record.ask, &record.effect) {
-            (Ask::Read { .. }, _) => (index, arrival.of_read(key)),
-            (Ask::Command(_), None) => (Index::ZERO, arrival.without_effect()),
-            (Ask::Command(_), Some(effect)) => {
+        let (seen, faults) = match (&record.invocation, &record.effect) {
+            (Invocation::Read { .. }, _) => (index, arrival.of_read(key)),
+            (Invocation::Command(_), None) => (Index::ZERO, arrival.without_effect()),
+            (Invocation::Command(_), Some(effect)) => {
                 self.answered = self.answered.max(effect.index);
                 (effect.index, arrival.of_command(key, effect))
             }
@@ -262,7 +264,7 @@ impl Answers {
         let effect = record.effect.as_ref()?;
         Some(Detail::WrongAnswer {
             client: record.client,
-            sequence: record.ask.sequence(),
+            sequence: record.invocation.sequence(),
             index: effect.index,
         })
     }

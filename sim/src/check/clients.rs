@@ -12,7 +12,7 @@ use raftworks_core::{ServerId, Time};
 
 use super::answers::Promise;
 use super::{Checks, Detail, Property};
-use crate::client::{Answer, Ask, ClientId};
+use crate::client::{Answer, ClientId, Invocation};
 use crate::history::{Explanation, History, Investigation, Moment, Told};
 
 /// How many steps a search may take while the run goes on. What takes longer
@@ -74,9 +74,9 @@ impl Checks {
 
     /// A client asks for something for the first time. Returns its number in the
     /// history.
-    pub(crate) fn invoked(&mut self, client: ClientId, ask: &Ask) -> u64 {
+    pub(crate) fn invoked(&mut self, client: ClientId, invocation: &Invocation) -> u64 {
         let now = self.moment();
-        self.answers.begin(client, ask, now)
+        self.answers.begin(client, invocation, now)
     }
 
     /// A client asks a server.
@@ -96,7 +96,7 @@ impl Checks {
         let now = self.moment();
         let fault = self.answers.failed(number, by, now);
         if let Some(record) = self.answers.history.get(number) {
-            self.suspicions.begin(record.ask.key().into());
+            self.suspicions.begin(record.invocation.key().into());
         }
         if let Some(detail) = fault.and_then(|_| self.search_for(number, fault)) {
             self.found.fails(Property::Linearizability, detail);
@@ -133,8 +133,8 @@ impl Checks {
     #[cold]
     fn search_for(&mut self, number: u64, fault: Option<Detail>) -> Option<Detail> {
         let record = self.answers.history.get(number)?;
-        let (client, sequence) = (record.client, record.ask.sequence());
-        let key: Arc<str> = record.ask.key().into();
+        let (client, sequence) = (record.client, record.invocation.sequence());
+        let key: Arc<str> = record.invocation.key().into();
         let due = self.suspicions.is_due(&key);
         if fault.is_none() && !due {
             return None;

@@ -107,7 +107,7 @@ pub(super) struct Belief {
     /// The follower truthfully acknowledged as much.
     pub(super) truthful: bool,
     /// It takes nothing back.
-    pub(super) kept: bool,
+    pub(super) monotonic: bool,
     /// The nextIndex is one that there can be.
     pub(super) in_range: bool,
 }
@@ -154,7 +154,7 @@ impl Leadership {
             acknowledged: known.index,
             before,
             truthful: followed.match_index <= known.index,
-            kept: anew || followed.match_index >= before,
+            monotonic: anew || followed.match_index >= before,
             in_range: followed.next_index > followed.match_index
                 && followed.next_index <= last.next(),
         })

@@ -48,7 +48,7 @@ impl Checks {
             let mut passed = 0;
             for followed in followers {
                 match leadership.look_at(followed, seen.last) {
-                    Some(belief) if belief.truthful && belief.kept && belief.in_range => {
+                    Some(belief) if belief.truthful && belief.monotonic && belief.in_range => {
                         passed += 3;
                     }
                     Some(belief) => judge_follower(&mut self.found, server, seen, belief),
@@ -153,7 +153,7 @@ fn judge_follower(found: &mut Found, leader: ServerId, seen: Seen, belief: Belie
             acknowledged: belief.acknowledged,
         }
     });
-    found.check(Property::MatchTruthful, belief.kept, || {
+    found.check(Property::MatchTruthful, belief.monotonic, || {
         Detail::MatchWentBack {
             leader,
             follower,

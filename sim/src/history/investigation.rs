@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{End, History, Record};
-use crate::client::Ask;
+use crate::client::Invocation;
 use crate::command::{Change, Outcome};
 use crate::linearizability::{Call, Search, Step, Value, Verdict};
 
@@ -66,7 +66,7 @@ impl Investigation {
         let mut numbers = Vec::new();
         let mut calls = Vec::new();
         for record in history.records() {
-            if record.ask.key() != key || record.is_stale_read() {
+            if record.invocation.key() != key || record.is_stale_read() {
                 continue;
             }
             if let Some(step) = step_of(record, &mut values) {
@@ -164,7 +164,7 @@ fn step_of(record: &Record, values: &mut Values) -> Option<Step> {
         }
         _ => 0,
     };
-    let Ask::Command(command) = &record.ask else {
+    let Invocation::Command(command) = &record.invocation else {
         return outcome.map(|_| Step::Read(found));
     };
     match command.change() {

@@ -10,7 +10,7 @@ mod window;
 
 use raftworks_core::{Index, ServerId, Time};
 
-use crate::client::{Ask, ClientId, ReadMode};
+use crate::client::{ClientId, Invocation, ReadMode};
 use crate::command::{Command, Outcome};
 pub use investigation::{Explanation, Investigation, Told};
 use window::Window;
@@ -107,7 +107,7 @@ pub struct Record {
     /// Whose it is.
     pub client: ClientId,
     /// What the client asked for.
-    pub ask: Ask,
+    pub invocation: Invocation,
     /// When the client first asked.
     pub invoked: Moment,
     /// Whom it asked.
@@ -126,8 +126,8 @@ impl Record {
     /// Whether the client wanted whatever a server had, however old.
     pub fn is_stale_read(&self) -> bool {
         matches!(
-            self.ask,
-            Ask::Read {
+            self.invocation,
+            Invocation::Read {
                 mode: ReadMode::Stale,
                 ..
             }
@@ -199,7 +199,7 @@ impl History {
     pub(crate) fn begin(
         &mut self,
         client: ClientId,
-        ask: &Ask,
+        invocation: &Invocation,
         now: Moment,
         must_see: Index,
         must_follow: Index,
@@ -210,13 +210,13 @@ impl History {
             self.clients.resize_with(place + 1, Window::default);
         }
         // A client begins its operations in the order of their numbers.
-        while self.clients[place].end() < ask.sequence() {
+        while self.clients[place].end() < invocation.sequence() {
             self.clients[place].push(number);
         }
         self.records.push(Record {
             number,
             client,
-            ask: ask.clone(),
+            invocation: invocation.clone(),
             invoked: now,
             asked: Asked::default(),
             effect: None,

@@ -3,7 +3,7 @@
 
 use serde::Serialize;
 
-use crate::client::{Ask, ReadMode};
+use crate::client::{Invocation, ReadMode};
 use crate::command::{Change, Outcome};
 use crate::history::{End, Explanation, Moment, Record};
 use crate::world::World;
@@ -129,9 +129,9 @@ impl From<&Record> for OperationReport {
     fn from(record: &Record) -> OperationReport {
         let text = |text: &std::sync::Arc<str>| text.as_ref().to_owned();
         let (mut kind, mut mode, mut expected, mut value) = ("read", None, None, None);
-        match &record.ask {
-            Ask::Read { mode: of, .. } => mode = Some(mode_name(*of)),
-            Ask::Command(command) => match command.change() {
+        match &record.invocation {
+            Invocation::Read { mode: of, .. } => mode = Some(mode_name(*of)),
+            Invocation::Command(command) => match command.change() {
                 Change::Get => mode = Some(mode_name(ReadMode::Log)),
                 Change::Set { value: new } => (kind, value) = ("write", Some(text(new))),
                 Change::CompareAndSet {
@@ -166,10 +166,10 @@ impl From<&Record> for OperationReport {
         OperationReport {
             number: record.number,
             client: record.client.0,
-            sequence: record.ask.sequence(),
+            sequence: record.invocation.sequence(),
             kind,
             mode,
-            key: record.ask.key().to_owned(),
+            key: record.invocation.key().to_owned(),
             expected,
             value,
             invoked: record.invoked.into(),

@@ -1,8 +1,8 @@
 //! Writing scenarios, actions and what belongs to them. What is written reads
-//! back as the same thing. Steps and expectations are written in `story`, options in `setting`.
+//! back as the same thing. Steps and expectations are written in `steps`, options in `setting`.
 
 mod setting;
-mod story;
+mod steps;
 
 use std::fmt::{self, Display, Formatter, Write as _};
 

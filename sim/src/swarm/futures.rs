@@ -34,7 +34,7 @@ pub enum Trouble {
     Clocks,
     /// An administrator changes members, hands on leadership, takes snapshots, and
     /// flips switches.
-    Duties,
+    Maintenance,
     /// A client of the reader's writes and reads.
     Requests,
 }
@@ -48,7 +48,7 @@ impl Trouble {
         Trouble::Links,
         Trouble::Disks,
         Trouble::Clocks,
-        Trouble::Duties,
+        Trouble::Maintenance,
         Trouble::Requests,
     ];
 
@@ -62,7 +62,7 @@ impl Trouble {
             }
             Kind::Disk | Kind::Disks => Trouble::Disks,
             Kind::Clock | Kind::Clocks => Trouble::Clocks,
-            Kind::Transfer | Kind::Snapshot | Kind::Switch | Kind::Member => Trouble::Duties,
+            Kind::Transfer | Kind::Snapshot | Kind::Switch | Kind::Member => Trouble::Maintenance,
             Kind::Read | Kind::Write => Trouble::Requests,
         }
     }

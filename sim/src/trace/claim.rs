@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::sight::{Missing, Sight};
+use super::evidence::{Evidence, Missing};
 
 /// What is claimed of a run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -114,7 +114,7 @@ pub struct Breach {
     /// The place in the trace, as it was given with the observation.
     pub line: u64,
     /// What was seen.
-    pub detail: Sight,
+    pub detail: Evidence,
 }
 
 /// A claim and what became of it.

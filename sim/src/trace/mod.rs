@@ -11,13 +11,13 @@
 mod claim;
 mod etcd;
 mod etcd_event;
+mod evidence;
 #[cfg(feature = "json")]
 pub mod json;
 mod known;
 mod observation;
 mod review;
 mod shiviz;
-mod sight;
 mod watch;
 
 use std::sync::Arc;
@@ -25,11 +25,11 @@ use std::sync::Arc;
 pub use claim::{Breach, CLAIMS, Claim, Judgement, Untold, Verdict};
 pub use etcd::EtcdTrace;
 pub use etcd_event::{Change, ConfChange, EtcdEvent, EtcdMessage, EtcdState, SingleChange};
+pub use evidence::{Evidence, Missing};
 pub use known::Known;
 pub use observation::{Applied, LogPart, Name, Observation, ObservedRole, SnapshotEnd, Voters};
 pub use review::Review;
 pub use shiviz::{SHIVIZ_HEADER, ShiViz};
-pub use sight::{Missing, Sight};
 pub use watch::Watch;
 
 use crate::digest::Digest;

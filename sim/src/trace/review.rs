@@ -6,17 +6,17 @@
 //! how often it could look, and what it could not judge at all. What there is to
 //! judge is in `claim`, what is known of one server in `known`.
 
-mod ask;
 mod majority;
+mod pending;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use self::majority::Question;
 use super::claim::{Breach, CLAIMS, Claim, Judgement, Untold, Verdict};
+use super::evidence::Evidence;
 use super::known::Known;
 use super::observation::{LogPart, Name, Observation, ObservedRole, Voters};
-use super::sight::Sight;
 
 /// How many committed entries are compared with leaders' logs at most: the one
 /// thing whose cost is a product.
@@ -95,7 +95,10 @@ impl Review {
         let commits =
             commits.map(|(index, term)| question(term, Some((index, known.term_at(index)))));
         self.servers.insert(Arc::clone(&seen.server), known);
-        elected.into_iter().chain(commits).for_each(|q| self.ask(q));
+        elected
+            .into_iter()
+            .chain(commits)
+            .for_each(|q| self.require_majority(q));
     }
 
     /// The judgements, in the order of [`CLAIMS`].
@@ -123,7 +126,7 @@ impl Review {
         if let Some(before) = known.term {
             self.look(Claim::TermsGrow, before <= term, || {
                 let server = Arc::clone(&seen.server);
-                Sight::OlderTerm {
+                Evidence::OlderTerm {
                     server,
                     before,
                     term,
@@ -145,7 +148,7 @@ impl Review {
         let first = Arc::clone(self.votes.entry(key).or_insert_with(own));
         self.look(Claim::OneVote, first == *candidate, || {
             let (server, second) = (Arc::clone(&seen.server), Arc::clone(candidate));
-            Sight::TwoVotes {
+            Evidence::TwoVotes {
                 server,
                 term,
                 first: Arc::clone(&first),
@@ -169,7 +172,7 @@ impl Review {
         let first = Arc::clone(self.leaders.entry(term).or_insert_with(own));
         self.look(Claim::ElectionSafety, first == seen.server, || {
             let (first, second) = (Arc::clone(&first), Arc::clone(&seen.server));
-            Sight::TwoLeaders {
+            Evidence::TwoLeaders {
                 term,
                 first,
                 second,
@@ -194,7 +197,7 @@ impl Review {
         if let (Some(term), true) = (still, seen.log.is_some() || seen.last_index.is_some()) {
             self.look(Claim::LeaderAppendOnly, removed.is_none(), || {
                 let (server, index) = (Arc::clone(&seen.server), removed.unwrap_or(0));
-                Sight::LeaderRemoved {
+                Evidence::LeaderRemoved {
                     server,
                     term,
                     index,
@@ -211,7 +214,7 @@ impl Review {
             if let Some(previous) = previous {
                 let expected = *self.before.entry((index, term)).or_insert(previous);
                 self.look(Claim::LogMatching, expected == previous, || {
-                    Sight::LogsDiffer {
+                    Evidence::LogsDiffer {
                         server: Arc::clone(&seen.server),
                         index,
                         term,
@@ -254,7 +257,7 @@ impl Review {
         if looked {
             self.look(Claim::LeaderCompleteness, missing.is_none(), || {
                 let (index, in_term) = missing.unwrap_or_default();
-                Sight::LeaderLacks {
+                Evidence::LeaderLacks {
                     server: Arc::clone(&seen.server),
                     term,
                     index,
@@ -269,15 +272,17 @@ impl Review {
         let server = &seen.server;
         if let Some(commit) = seen.commit_index {
             if let Some(before) = before {
-                self.look(Claim::CommitGrows, before <= commit, || Sight::CommitFell {
-                    server: Arc::clone(server),
-                    before,
-                    commit,
+                self.look(Claim::CommitGrows, before <= commit, || {
+                    Evidence::CommitFell {
+                        server: Arc::clone(server),
+                        before,
+                        commit,
+                    }
                 });
             }
             if let Some(last) = known.last() {
                 self.look(Claim::IndicesInOrder, commit <= last, || {
-                    Sight::CommittedNotThere {
+                    Evidence::CommittedNotThere {
                         server: Arc::clone(server),
                         commit,
                         last,
@@ -316,7 +321,7 @@ impl Review {
             return;
         }
         self.look(Claim::CommitsAgree, other == term, || {
-            Sight::CommitsDiffer {
+            Evidence::CommitsDiffer {
                 server: Arc::clone(&seen.server),
                 index,
                 term,
@@ -336,7 +341,7 @@ impl Review {
                 continue;
             }
             self.look(Claim::StateMachineSafety, value == applied.value, || {
-                Sight::AppliedDiffer {
+                Evidence::AppliedDiffer {
                     server: Arc::clone(server),
                     index,
                     other: by,
@@ -349,7 +354,7 @@ impl Review {
         let is_known = seen.commit_index.is_some() || !known.is_sampled();
         if let Some(commit) = known.commit_index.filter(|_| is_known) {
             self.look(Claim::IndicesInOrder, last <= commit, || {
-                Sight::AppliedNotCommitted {
+                Evidence::AppliedNotCommitted {
                     server: Arc::clone(server),
                     applied: last,
                     commit,
@@ -358,7 +363,7 @@ impl Review {
         }
         if let Some(before) = known.last_applied {
             self.look(Claim::IndicesInOrder, before <= last, || {
-                Sight::AppliedFell {
+                Evidence::AppliedFell {
                     server: Arc::clone(server),
                     before,
                     applied: last,
@@ -368,7 +373,7 @@ impl Review {
         known.last_applied = Some(last);
     }
 
-    fn look(&mut self, claim: Claim, holds: bool, detail: impl FnOnce() -> Sight) {
+    fn look(&mut self, claim: Claim, holds: bool, detail: impl FnOnce() -> Evidence) {
         *self.looks.entry(claim).or_default() += 1;
         if holds {
             return;

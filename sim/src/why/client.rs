@@ -4,7 +4,7 @@ use raftworks_core::{Index, ReadStatus, ServerId};
 
 use super::quorum::{entry, obstacle, silence};
 use super::{Fact, Step, happened, last_before, step};
-use crate::client::{Answer, Ask, Client, ClientId, ReadMode};
+use crate::client::{Answer, Client, ClientId, Invocation, ReadMode};
 use crate::event::Effect;
 use crate::flight::{Address, MessageKind};
 use crate::host::Host;
@@ -15,7 +15,7 @@ use crate::world::World;
 
 /// Whether the last thing that a client got was the answer to a read.
 pub(super) fn read_something(client: &Client) -> bool {
-    matches!(client.last_completed(), Some((Ask::Read { .. }, _)))
+    matches!(client.last_completed(), Some((Invocation::Read { .. }, _)))
 }
 
 /// Where a client's request is.
@@ -45,7 +45,7 @@ pub enum Whereabouts {
 /// Where the request is that a client has waited for the longest; nothing while it waits
 /// for none.
 pub fn whereabouts(world: &World, client: &Client) -> Option<Whereabouts> {
-    let (id, sequence) = (client.id(), client.current()?.ask.sequence());
+    let (id, sequence) = (client.id(), client.current()?.invocation.sequence());
     // Of several that have it, the one of the highest term can do the most for it.
     let mut hosts: Vec<&Host> = world.hosts().iter().filter(|host| host.is_up()).collect();
     sort_few_by_key(&mut hosts, |host| std::cmp::Reverse(host.server().term()));
@@ -186,7 +186,8 @@ pub(super) fn stale(run: &Run, id: ClientId) -> Vec<Step> {
     let Some(client) = world.clients().get(id.0 as usize) else {
         return Vec::new();
     };
-    let Some((Ask::Read { mode, .. }, Answer::Value { applied, .. })) = client.last_completed()
+    let Some((Invocation::Read { mode, .. }, Answer::Value { applied, .. })) =
+        client.last_completed()
     else {
         return Vec::new();
     };

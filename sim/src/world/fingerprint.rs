@@ -5,7 +5,7 @@ use raftworks_core::{Body, Configuration, Payload, ServerId};
 
 use super::World;
 use crate::action::Action;
-use crate::client::{Answer, Ask};
+use crate::client::{Answer, Invocation};
 use crate::command::{Command, Outcome};
 use crate::digest::Digest;
 use crate::event::EventKind;
@@ -148,9 +148,9 @@ fn add_packet(digest: &mut Digest, packet: &Packet) {
             }
             other => add_body(digest, other),
         },
-        Packet::Request(request) => match &request.ask {
-            Ask::Command(command) => digest.add(command.hash()),
-            Ask::Read {
+        Packet::Request(request) => match &request.invocation {
+            Invocation::Command(command) => digest.add(command.hash()),
+            Invocation::Read {
                 sequence,
                 key,
                 mode,

@@ -7,7 +7,8 @@ use raftworks_core::{ServerId, Time};
 use super::World;
 use crate::action::Action;
 use crate::client::{
-    Answer, Ask, Client, ClientId, MAX_WAITING_WRITES, Operation, ReadMode, Request, Response,
+    Answer, Client, ClientId, Invocation, MAX_WAITING_WRITES, Operation, ReadMode, Request,
+    Response,
 };
 use crate::command::{Change, Command};
 use crate::draw::{Draw, Purpose};
@@ -83,7 +84,7 @@ impl World {
         operation.redirects = 0;
         self.event.effects.push(Effect::Retried {
             client: client.id,
-            sequence: operation.ask.sequence(),
+            sequence: operation.invocation.sequence(),
             to,
         });
         self.ask(place, which, to);
@@ -97,7 +98,7 @@ impl World {
         self.checks.given_up(operation.record);
         self.event.effects.push(Effect::Abandoned {
             client: client.id,
-            sequence: operation.ask.sequence(),
+            sequence: operation.invocation.sequence(),
         });
         self.go_on(place);
     }
@@ -125,9 +126,9 @@ impl World {
         if full {
             return;
         }
-        let ask = next_ask(client, draw);
+        let invocation = next_invocation(client, draw);
         let to = client.leader_hint;
-        self.start_operation(place, Operation::new(ask, to));
+        self.start_operation(place, Operation::new(invocation, to));
     }
 
     /// The reader's client writes, reads, or compares and sets. Says whether it
@@ -157,8 +158,8 @@ impl World {
         };
         client.sequence += 1;
         let sequence = client.sequence;
-        let ask = ask_for(client.id, sequence, sequence, key.as_str().into(), what);
-        let operation = Operation::new(ask, to.unwrap_or(client.leader_hint));
+        let invocation = invocation_of(client.id, sequence, sequence, key.as_str().into(), what);
+        let operation = Operation::new(invocation, to.unwrap_or(client.leader_hint));
         if client.under_way.is_empty() {
             self.start_operation(0, operation);
         } else {
@@ -194,8 +195,8 @@ impl World {
         let to = operation.asked;
         operation.asked_at = Some(now);
         let client = &mut self.clients[place];
-        let sequence = operation.ask.sequence();
-        operation.record = self.checks.invoked(client.id, &operation.ask);
+        let sequence = operation.invocation.sequence();
+        operation.record = self.checks.invoked(client.id, &operation.invocation);
         if client.automatic {
             let chooser = chooser_of(client, sequence, draw);
             let after = chooser.given_up_after_us(&client.settings);
@@ -230,11 +231,11 @@ impl World {
         let attempt = operation.attempts;
         let request = Request {
             client: client.id,
-            ask: operation.ask.clone(),
+            invocation: operation.invocation.clone(),
         };
         client.set_alarm();
         let twice = client.automatic && {
-            let chooser = chooser_of(client, request.ask.sequence(), draw);
+            let chooser = chooser_of(client, request.invocation.sequence(), draw);
             chooser.sends_twice(&settings, attempt)
         };
         if !client.automatic {
@@ -249,7 +250,7 @@ impl World {
     }
 
     fn send_again(&mut self, request: Request, to: ServerId) {
-        let (client, sequence) = (request.client, request.ask.sequence());
+        let (client, sequence) = (request.client, request.invocation.sequence());
         self.event.effects.push(Effect::SentAgain {
             client,
             sequence,
@@ -266,7 +267,7 @@ impl World {
         let Some(client) = self.clients.get_mut(place) else {
             return;
         };
-        let asked = |operation: &Operation| operation.ask.sequence() == response.sequence;
+        let asked = |operation: &Operation| operation.invocation.sequence() == response.sequence;
         let Some(which) = client.under_way.iter().position(asked) else {
             // An answer to an earlier question, which was asked twice or given up.
             return;
@@ -301,17 +302,17 @@ impl World {
     fn complete(&mut self, place: usize, which: usize, by: ServerId, answer: &Answer) {
         let client = &mut self.clients[place];
         let operation = client.under_way.remove(which);
-        let (id, sequence) = (client.id, operation.ask.sequence());
+        let (id, sequence) = (client.id, operation.invocation.sequence());
         self.checks.answered(operation.record, by, answer);
-        if matches!(&operation.ask, Ask::Command(_)) {
+        if matches!(&operation.invocation, Invocation::Command(_)) {
             // A read may be answered by anybody; a command is done by the leader.
             client.leader_hint = operation.asked;
         }
         client.completed += 1;
         if !client.known.is_empty() {
-            client.learn(&operation.ask, answer);
+            client.learn(&operation.invocation, answer);
         }
-        client.last_completed = Some((operation.ask, answer.clone()));
+        client.last_completed = Some((operation.invocation, answer.clone()));
         self.event.effects.push(Effect::Completed {
             client: id,
             sequence,
@@ -352,7 +353,7 @@ fn chooser_of(client: &Client, sequence: u64, draw: Draw) -> Chooser {
 }
 
 /// What a client that acts by itself asks for next.
-fn next_ask(client: &Client, draw: Draw) -> Ask {
+fn next_invocation(client: &Client, draw: Draw) -> Invocation {
     let (id, sequence) = (client.id, client.sequence);
     let chooser = chooser_of(client, sequence, draw);
     let place = chooser.place(&client.settings) as usize;
@@ -366,7 +367,7 @@ fn next_ask(client: &Client, draw: Draw) -> Ask {
             value: value(),
         }),
     };
-    ask_for(id, sequence, client.unanswered(sequence), key, what)
+    invocation_of(id, sequence, client.unanswered(sequence), key, what)
 }
 
 /// What is done to a key.
@@ -376,11 +377,17 @@ enum What {
 }
 
 /// A read through the log is a command, too.
-fn ask_for(client: ClientId, sequence: u64, unanswered: u64, key: Arc<str>, what: What) -> Ask {
+fn invocation_of(
+    client: ClientId,
+    sequence: u64,
+    unanswered: u64,
+    key: Arc<str>,
+    what: What,
+) -> Invocation {
     let change = match what {
         What::Read(ReadMode::Log) => Change::Get,
         What::Read(mode) => {
-            return Ask::Read {
+            return Invocation::Read {
                 sequence,
                 key,
                 mode,
@@ -388,5 +395,5 @@ fn ask_for(client: ClientId, sequence: u64, unanswered: u64, key: Arc<str>, what
         }
         What::Change(change) => change,
     };
-    Ask::Command(Command::with(client, sequence, unanswered, key, change))
+    Invocation::Command(Command::with(client, sequence, unanswered, key, change))
 }

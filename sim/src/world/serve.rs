@@ -5,7 +5,7 @@ use std::sync::Arc;
 use raftworks_core::{Index, ProposeRefusal, ReadId, ReadKind, ReadRefusal, ServerId};
 
 use super::World;
-use crate::client::{Answer, Ask, ClientId, ReadMode, Request, Response};
+use crate::client::{Answer, ClientId, Invocation, ReadMode, Request, Response};
 use crate::command::{Change, Command, Outcome};
 use crate::disk::DiskState;
 use crate::event::{Denial, Effect};
@@ -18,9 +18,9 @@ impl World {
     pub(super) fn serve(&mut self, server: ServerId, request: &Request) {
         let place = World::place_of(server);
         let client = request.client;
-        let command = match &request.ask {
-            Ask::Command(command) => command.clone(),
-            Ask::Read {
+        let command = match &request.invocation {
+            Invocation::Command(command) => command.clone(),
+            Invocation::Read {
                 sequence,
                 key,
                 mode,

@@ -214,7 +214,7 @@ fn member_change() -> impl Strategy<Value = MemberChange> {
 }
 
 /// What an administrator asks for.
-fn duty() -> impl Strategy<Value = Action> {
+fn maintenance_action() -> impl Strategy<Value = Action> {
     let by = || prop::option::of(selector());
     prop_oneof![
         ("(?s).{0,12}", read_mode(), by()).prop_map(|(key, mode, to)| Action::Read {
@@ -242,7 +242,7 @@ fn duty() -> impl Strategy<Value = Action> {
 pub(crate) fn action() -> impl Strategy<Value = Action> {
     let text = || "(?s).{0,12}";
     prop_oneof![
-        9 => duty(),
+        9 => maintenance_action(),
         15 => fault(text),
         12 => rare_faults::rare_fault().prop_map(Action::Fault),
         6 => attacks::attack().prop_map(Action::Attack),

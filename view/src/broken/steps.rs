@@ -36,17 +36,17 @@ impl Moment {
 }
 
 /// The events that matter most, in order; the guilty one and the harm always do.
-pub(super) fn moments(run: &Run, about: &About, guilty: u64, harm: u64) -> Vec<Moment> {
-    let from = guilty.min(harm.saturating_sub(MOST_EVENTS));
+pub(super) fn moments(run: &Run, about: &About, guilty: u64, failure: u64) -> Vec<Moment> {
+    let from = guilty.min(failure.saturating_sub(MOST_EVENTS));
     let mut walk = run.walk(from);
     let mut chosen: Vec<(u8, Event)> = Vec::new();
-    while walk.moment() <= harm
+    while walk.moment() <= failure
         && let Some(world) = walk.step(run)
     {
         let Some(event) = world.last_event() else {
             break;
         };
-        let always = event.number == guilty || event.number == harm;
+        let always = event.number == guilty || event.number == failure;
         let weight = if always { u8::MAX } else { about.weight(event) };
         if weight > 0 {
             chosen.push((weight, event.clone()));
@@ -60,12 +60,12 @@ pub(super) fn moments(run: &Run, about: &About, guilty: u64, harm: u64) -> Vec<M
 }
 
 /// The last event up to the harm in which an attacker sent what was not true.
-pub(super) fn last_lie(run: &Run, harm: u64) -> Option<u64> {
+pub(super) fn last_lie(run: &Run, failure: u64) -> Option<u64> {
     if !run.latest().is_attacked() {
         return None;
     }
-    let (mut walk, mut last) = (run.walk(harm.saturating_sub(MOST_EVENTS)), None);
-    while walk.moment() <= harm
+    let (mut walk, mut last) = (run.walk(failure.saturating_sub(MOST_EVENTS)), None);
+    while walk.moment() <= failure
         && let Some(world) = walk.step(run)
     {
         let event = world.last_event()?;

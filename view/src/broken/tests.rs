@@ -30,7 +30,7 @@ fn the_example_of_each_rule_tells_its_story_in_every_language() {
             assert!(story.steps.is_sorted_by_key(|step| step.event), "{name}");
             let guilty = story.steps.iter().filter(|step| step.says_no.is_some());
             assert_eq!(guilty.count(), 1, "{name}");
-            assert_eq!(story.steps.last().map(|step| step.event), harm(&run));
+            assert_eq!(story.steps.last().map(|step| step.event), failure(&run));
             assert!(!story.wrong.is_empty(), "{name}: nobody is marked");
             let sentences = story.steps.iter().map(|step| &step.sentence);
             for text in sentences.chain([&story.headline, &story.more]) {
@@ -47,7 +47,7 @@ fn in_the_guilty_step_the_rule_would_have_decided_otherwise() {
     let mut tried = 0;
     for rule in Rule::all() {
         let run = played(rule);
-        let Some(found) = harm::found(&run) else {
+        let Some(found) = failure::found(&run) else {
             continue;
         };
         let story = broken(&run).unwrap();
@@ -74,12 +74,12 @@ fn time_stops_at_the_harm_and_not_at_the_first_property_that_fails() {
     let rule = Rule::find("one-vote").unwrap();
     let run = played(rule);
     let first = run.world().violations()[0].event;
-    let harm = harm(&run).unwrap();
-    assert!(first < harm, "two votes come before two leaders");
+    let failure = failure(&run).unwrap();
+    assert!(first < failure, "two votes come before two leaders");
     // Known before it is simulated.
     let mut early = Run::new(Arc::clone(run.scenario()), run.seed()).with_outline();
     early.seek(first + 1);
-    assert_eq!(super::harm(&early), Some(harm));
+    assert_eq!(super::failure(&early), Some(failure));
     assert_eq!(broken(&early), broken(&run));
 }
 
@@ -89,7 +89,7 @@ fn what_does_no_harm_stops_nothing() {
     // Votes are not saved, and nobody crashes.
     let run = run_of("servers 3\nrule save-vote off\n", 1_000_000);
     assert!(!run.world().violations().is_empty());
-    assert_eq!(harm(&run), None);
+    assert_eq!(failure(&run), None);
 }
 
 #[test]

@@ -19,7 +19,7 @@ pub struct Mark {
     /// The crash.
     pub run: u64,
     /// What can be watched there.
-    pub says: String,
+    pub summary: String,
 }
 
 /// A crash as it is played.
@@ -49,7 +49,7 @@ impl Results {
                 Some(Mark {
                     at: field.at(ms, part),
                     run: self.run_of(ms)?,
-                    says: watch(ms),
+                    summary: watch(ms),
                 })
             })
         });

@@ -1,6 +1,6 @@
 //! All fields of a message, by the paper's names.
 
-use raftworks_sim::{Ask, Body, Command, Flight, Packet};
+use raftworks_sim::{Body, Command, Flight, Invocation, Packet};
 
 use super::{Field, InspectorView, field};
 use crate::words;
@@ -17,13 +17,13 @@ pub(super) fn message(flight: &Flight, now_us: u64) -> InspectorView {
             body_fields(&message.body, &mut fields);
         }
         Packet::Request(request) => {
-            fields.push(match &request.ask {
-                Ask::Command(command) => field(words.command, &words::command(command)),
-                Ask::Read { key, mode, .. } => {
+            fields.push(match &request.invocation {
+                Invocation::Command(command) => field(words.command, &words::command(command)),
+                Invocation::Read { key, mode, .. } => {
                     field(words.read, &format!("{key}, {}", words::read_mode(*mode)))
                 }
             });
-            fields.push(field(words.sequence, &request.ask.sequence()));
+            fields.push(field(words.sequence, &request.invocation.sequence()));
         }
         Packet::Response(response) => {
             fields.push(field(words.sequence, &response.sequence));

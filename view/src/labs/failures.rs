@@ -5,7 +5,7 @@ use raftworks_labs::quorum::TooMany;
 use raftworks_sim::outlook::Outlook;
 use raftworks_sim::{Action, Configuration, Host, Selector, ServerId, World};
 
-use super::{Asked, Button, Facts, Known, LabView, Turned, harm};
+use super::{Asked, Button, Facts, Known, LabView, Turned, risk};
 use crate::command::Command;
 use crate::page::Change;
 use crate::picture::Imagined;
@@ -58,7 +58,7 @@ pub(super) fn view(
         more: words.tap.to_owned(),
         facts: Facts::Outages,
         picture: Imagined {
-            says: off.iter().map(|&id| (id, words.off.to_owned())).collect(),
+            labels: off.iter().map(|&id| (id, words.off.to_owned())).collect(),
             links: turned.links.clone(),
             ..Imagined::default()
         },
@@ -90,7 +90,7 @@ pub(super) fn view(
             .needed
             .iter()
             .map(|&id| (id, words.needed.to_owned()));
-        view.picture.says.extend(needed);
+        view.picture.labels.extend(needed);
         view.picture.together = vec![outlook.needed];
         if let Some(winners) = winners(tried, &heard) {
             view.more = situations::of(&winners, &words::situations().only_can_win);
@@ -102,8 +102,8 @@ pub(super) fn view(
     match recounted(&heard, &silent) {
         Some(apart) if turned.recounts => {
             view.picture.off.clear();
-            view.picture.says.clear();
-            let mut view = harm(view, &apart);
+            view.picture.labels.clear();
+            let mut view = risk(view, &apart);
             view.more.push(' ');
             view.more.push_str(words.only_cut_off);
             view

@@ -19,7 +19,7 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> LabView {
         question: words.who_leads.name,
         facts: Facts::Nothing,
         picture: Imagined {
-            says: all.iter().map(|(id, takes)| (*id, span(*takes))).collect(),
+            labels: all.iter().map(|(id, takes)| (*id, span(*takes))).collect(),
             ..Imagined::default()
         },
         ..LabView::default()

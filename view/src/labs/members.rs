@@ -89,7 +89,7 @@ pub(super) fn view(
 /// Who votes then, who comes and who goes.
 fn picture(world: &World, now: &[ServerId], wanted: &[ServerId]) -> Imagined {
     let words = words::labs();
-    let says = |id: &ServerId| match (now.contains(id), wanted.contains(id)) {
+    let labels = |id: &ServerId| match (now.contains(id), wanted.contains(id)) {
         (false, true) => Some((*id, words.comes.to_owned())),
         (true, false) => Some((*id, words.goes.to_owned())),
         _ => None,
@@ -98,7 +98,7 @@ fn picture(world: &World, now: &[ServerId], wanted: &[ServerId]) -> Imagined {
     let takes_part = |id: &ServerId| wanted.contains(id);
     Imagined {
         off: ids.iter().copied().filter(|id| !takes_part(id)).collect(),
-        says: ids.iter().filter_map(says).collect(),
+        labels: ids.iter().filter_map(labels).collect(),
         together: vec![wanted.to_vec()],
         ..Imagined::default()
     }

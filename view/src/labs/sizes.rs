@@ -4,7 +4,7 @@ use raftworks_labs::overlap::too_small;
 use raftworks_labs::quorum::Quorums;
 use raftworks_sim::{Action, Configuration, MemberChange, Members, Quorums as Sizes};
 
-use super::{Button, Facts, LabView, harm};
+use super::{Button, Facts, LabView, risk};
 use crate::command::Command;
 use crate::words;
 
@@ -22,7 +22,7 @@ pub(super) fn view(configuration: &Configuration, sizes: Sizes) -> LabView {
         ..LabView::default()
     };
     if let Some(apart) = too_small(voters, sizes) {
-        return harm(view, &apart);
+        return risk(view, &apart);
     }
     let members = Members::new(voters.to_vec()).and_then(|members| members.with_quorums(sizes));
     let quorums = members

@@ -198,16 +198,16 @@ fn a_fourth_server_makes_it_worse() {
 #[test]
 fn what_would_be_better_can_be_done() {
     let advised = |text: &str| advised(run_of(text, 2_000_000).world(), 0.01);
-    let (says, button) = advised("servers 4\n").unwrap();
+    let (labels, button) = advised("servers 4\n").unwrap();
     assert!(
-        says.ends_with("works 99.9702 % of the time instead of 99.9408 %."),
-        "{says}"
+        labels.ends_with("works 99.9702 % of the time instead of 99.9408 %."),
+        "{labels}"
     );
     assert!(actions(&button)[0].to_string().starts_with("remove "));
-    let (says, button) = advised("servers 5\nmembers 1 2 3\n").unwrap();
+    let (labels, button) = advised("servers 5\nmembers 1 2 3\n").unwrap();
     assert!(
-        says.starts_with("With servers 4 and 5, any two may fail"),
-        "{says}"
+        labels.starts_with("With servers 4 and 5, any two may fail"),
+        "{labels}"
     );
     assert!(matches!(
         button.command,
@@ -220,7 +220,7 @@ fn what_would_be_better_can_be_done() {
 fn where_the_servers_are_decides_who_should_lead() {
     let near = asked(&run_of("servers 5\n", 2_000_000), &Asked::Leader);
     assert_eq!(near.headline, "It does not matter who leads.");
-    assert!(near.main.is_none() && near.picture.says.len() == 5);
+    assert!(near.main.is_none() && near.picture.labels.len() == 5);
     let far = "servers 3\nlatency 2ms\nlink 1 <-> 2 latency 40ms\nlink 1 <-> 3 latency 40ms\n\
                server 2 campaign off\nserver 3 campaign off\n";
     let view = asked(&run_of(far, 2_000_000), &Asked::Leader);

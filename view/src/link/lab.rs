@@ -30,7 +30,7 @@ const KNOWN: &str = "turned, voters, leader, quorums";
 
 /// What the reader asks in the laboratory where they are, for a link; nothing where the room
 /// says it all.
-pub fn asks(page: &Page) -> String {
+pub fn lab_query(page: &Page) -> String {
     let mut pairs = Serializer::new(String::new());
     match page.room {
         Room::Labs if page.asked != Asked::default() => {
@@ -234,7 +234,7 @@ mod tests {
             ..Timing::PAPER
         };
         let before = Some(Timing::PAPER);
-        for (there, asks) in [
+        for (there, lab_query) in [
             (vec![Change::Room(Room::Labs)], ""),
             (
                 vec![Change::Lab(Asked::Failures(turned))],
@@ -291,8 +291,8 @@ mod tests {
             ),
         ] {
             let there = page(there);
-            assert_eq!(self::asks(&there), asks);
-            let link = in_room(there.room, asks, "v=2");
+            assert_eq!(self::lab_query(&there), lab_query);
+            let link = in_room(there.room, lab_query, "v=2");
             let again = recall(&link, run.world()).unwrap();
             assert_eq!(page([Change::Room(there.room), again]), there);
         }

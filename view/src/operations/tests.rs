@@ -60,14 +60,14 @@ fn the_order_of_the_points_explains_the_answers() {
     let (mut value, mut reads) = (None, 0);
     for bar in order {
         let record = history.get(bar.number).unwrap();
-        match (&record.ask, &record.end) {
-            (Ask::Command(command), _) => {
+        match (&record.invocation, &record.end) {
+            (Invocation::Command(command), _) => {
                 if let raftworks_sim::Change::Set { value: set } = command.change() {
                     value = Some(set.clone());
                 }
             }
             (
-                Ask::Read { .. },
+                Invocation::Read { .. },
                 End::Answered {
                     outcome: Outcome::Value { value: told },
                     ..

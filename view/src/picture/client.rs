@@ -1,6 +1,6 @@
 //! Clients in the picture: who asks, and for what.
 
-use raftworks_sim::{Answer, Ask, Change, Client, World};
+use raftworks_sim::{Answer, Change, Client, Invocation, World};
 
 use super::layout::Layout;
 use super::svg::{Anchor, Drawing, Point};
@@ -95,20 +95,20 @@ fn said(client: &Client) -> String {
     let words = words::picture();
     let short = |text: &str| shorten(text, MOST_LETTERS);
     match (client.current(), client.last_completed()) {
-        (Some(operation), _) => match &operation.ask {
-            Ask::Command(command) => match command.change() {
+        (Some(operation), _) => match &operation.invocation {
+            Invocation::Command(command) => match command.change() {
                 Change::Set { value } | Change::CompareAndSet { value, .. } => {
                     words.writes.with([&short(command.key()), &short(value)])
                 }
                 Change::Get => words.reads.with([&short(command.key())]),
             },
-            Ask::Read { key, .. } => words.reads.with([&short(key)]),
+            Invocation::Read { key, .. } => words.reads.with([&short(key)]),
         },
-        (None, Some((ask, Answer::Value { value, .. }))) => match value {
-            Some(value) => words.heard.with([&short(ask.key()), &short(value)]),
-            None => words.heard_nothing.with([&short(ask.key())]),
+        (None, Some((invocation, Answer::Value { value, .. }))) => match value {
+            Some(value) => words.heard.with([&short(invocation.key()), &short(value)]),
+            None => words.heard_nothing.with([&short(invocation.key())]),
         },
-        (None, Some((ask, _))) => words.done.with([&short(ask.key())]),
+        (None, Some((invocation, _))) => words.done.with([&short(invocation.key())]),
         (None, None) => String::new(),
     }
 }

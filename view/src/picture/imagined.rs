@@ -12,7 +12,7 @@ pub struct Imagined {
     /// Servers that take no part.
     pub off: Vec<ServerId>,
     /// What stands beside servers.
-    pub says: Vec<(ServerId, String)>,
+    pub labels: Vec<(ServerId, String)>,
     /// Servers that decide together.
     pub together: Vec<Vec<ServerId>>,
     /// Whether they do harm by it.

@@ -2,7 +2,9 @@
 
 use std::borrow::Cow;
 
-use raftworks_sim::{Answer, Ask, Body, Change, Fate, Flight, MessageId, MessageKind, Packet};
+use raftworks_sim::{
+    Answer, Body, Change, Fate, Flight, Invocation, MessageId, MessageKind, Packet,
+};
 
 use crate::pointed::Pointed;
 use crate::{term_class, words};
@@ -95,13 +97,13 @@ fn sign(packet: &Packet) -> (Cow<'static, str>, bool) {
             Body::TimeoutNow => ("!".into(), false),
             Body::ReadIndex { .. } | Body::ReadIndexReply { .. } => ("R".into(), false),
         },
-        Packet::Request(request) => match request.ask {
-            Ask::Command(ref command) => match command.change() {
+        Packet::Request(request) => match request.invocation {
+            Invocation::Command(ref command) => match command.change() {
                 Change::Set { .. } => ("W".into(), false),
                 Change::CompareAndSet { .. } => ("C".into(), false),
                 Change::Get => ("R".into(), false),
             },
-            Ask::Read { .. } => ("R".into(), false),
+            Invocation::Read { .. } => ("R".into(), false),
         },
         Packet::Response(response) => match response.answer {
             Answer::Done { .. } | Answer::Value { .. } => ("✓".into(), false),

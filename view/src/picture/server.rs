@@ -96,7 +96,7 @@ impl Shown<'_> {
     fn is_wrong(&self) -> Option<&str> {
         let wrong = self.look.wrong.iter();
         let mut mine = wrong.filter(|(id, _)| *id == self.host.id());
-        mine.next().map(|(_, says)| says.as_str())
+        mine.next().map(|(_, labels)| labels.as_str())
     }
 
     /// Whether it runs; in a laboratory, whether it would.
@@ -117,13 +117,13 @@ impl Shown<'_> {
     /// What it is, in a word or two.
     pub(super) fn role(&self) -> String {
         let (host, core, words) = (self.host, self.host.server(), words::picture());
-        if let Some(says) = self.is_wrong() {
-            return says.to_owned();
+        if let Some(labels) = self.is_wrong() {
+            return labels.to_owned();
         }
         if let Some(imagined) = self.look.what_if {
-            let mut says = imagined.says.iter();
-            let says = says.find(|(id, _)| *id == host.id());
-            return says.map_or(String::new(), |(_, says)| says.clone());
+            let mut labels = imagined.labels.iter();
+            let labels = labels.find(|(id, _)| *id == host.id());
+            return labels.map_or(String::new(), |(_, labels)| labels.clone());
         }
         if !self.is_up() {
             return words.crashed.to_owned();
@@ -377,9 +377,10 @@ impl Shown<'_> {
     fn value(&self) -> String {
         let clients = self.world.clients().iter();
         let latest = clients.filter_map(|client| {
-            let current = client.current().map(|operation| &operation.ask);
-            let ask = current.or(client.last_completed().map(|(ask, _)| ask))?;
-            Some((ask.sequence(), ask.key()))
+            let current = client.current().map(|operation| &operation.invocation);
+            let invocation =
+                current.or(client.last_completed().map(|(invocation, _)| invocation))?;
+            Some((invocation.sequence(), invocation.key()))
         });
         let key = latest.max().map(|(_, key)| key);
         let store = self.host.store();

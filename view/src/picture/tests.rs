@@ -91,7 +91,7 @@ fn what_the_moment_is_about_stands_beside_the_servers() {
 #[test]
 fn what_is_imagined_says_only_what_there_is_to_say() {
     let imagined = Imagined {
-        says: vec![(ServerId(2), "needed".to_owned())],
+        labels: vec![(ServerId(2), "needed".to_owned())],
         ..Imagined::default()
     };
     let look = Look {

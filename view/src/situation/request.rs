@@ -2,7 +2,7 @@
 
 use raftworks_sim::outlook::Service;
 use raftworks_sim::why::{Whereabouts, whereabouts};
-use raftworks_sim::{Action, Ask, Client, ClientId, Operation, Selector, ServerId, Time};
+use raftworks_sim::{Action, Client, ClientId, Invocation, Operation, Selector, ServerId, Time};
 
 use super::Situation;
 use super::cluster::Cluster;
@@ -39,7 +39,7 @@ pub(super) fn unanswered(cluster: &Cluster<'_>) -> Option<Situation> {
     };
     let again = request_again(client).map(|at| words.again_at.with([&words::time(at)]));
     let headline = match client.id() {
-        ClientId::READER => words.you_wait.with([&what(&request.ask)]),
+        ClientId::READER => words.you_wait.with([&what(&request.invocation)]),
         ClientId(id) => words.client_waits.with([&id]),
     };
     let said = Situation::new(headline, &[why, again.unwrap_or_default()], vec![server]);
@@ -60,10 +60,12 @@ pub(super) fn waits(cluster: &Cluster<'_>) -> String {
     let since = words::time(request.asked_at.unwrap_or_default().0);
     let every = words::span(client.settings().timeout_us);
     match client.id() {
-        ClientId::READER => words.you_waited.with([&what(&request.ask), &since, &every]),
+        ClientId::READER => words
+            .you_waited
+            .with([&what(&request.invocation), &since, &every]),
         ClientId(id) => words
             .client_waited
-            .with([&id, &what(&request.ask), &since, &every]),
+            .with([&id, &what(&request.invocation), &since, &every]),
     }
 }
 
@@ -100,11 +102,11 @@ fn request_again(client: &Client) -> Option<u64> {
 }
 
 /// A request, as it follows after “your”.
-pub fn what(ask: &Ask) -> String {
+pub fn what(invocation: &Invocation) -> String {
     let words = situations();
-    match ask {
-        Ask::Command(command) => words.write.with([&short(&words::command(command))]),
-        Ask::Read { key, .. } => words.read.with([&short(key)]),
+    match invocation {
+        Invocation::Command(command) => words.write.with([&short(&words::command(command))]),
+        Invocation::Read { key, .. } => words.read.with([&short(key)]),
     }
 }
 

@@ -8,7 +8,7 @@ pub mod moment;
 pub mod reader;
 
 use raftworks_sim::trace::json::{Kind, Told};
-use raftworks_sim::trace::{Claim, Judgement, Known, Name, Sight, Verdict};
+use raftworks_sim::trace::{Claim, Evidence, Judgement, Known, Name, Verdict};
 
 /// The most observations that are shown.
 pub const MAX_TOLD: usize = 200_000;
@@ -180,7 +180,7 @@ impl Trace {
     }
 
     /// What is violated in this line.
-    fn sights(&self, line: u64) -> Vec<(Claim, Sight)> {
+    fn evidence(&self, line: u64) -> Vec<(Claim, Evidence)> {
         let mut all = Vec::new();
         for judgement in &self.judgements {
             if let Verdict::Violated { breaches } = &judgement.verdict {

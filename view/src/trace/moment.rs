@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use raftworks_sim::Term;
-use raftworks_sim::trace::{Claim, Known, Name, ObservedRole, Sight};
+use raftworks_sim::trace::{Claim, Evidence, Known, Name, ObservedRole};
 
 use super::Trace;
 use crate::term_class;
@@ -25,9 +25,9 @@ pub struct MomentView {
     /// When it was, by the clock of the trace.
     pub time: Option<String>,
     /// What it said.
-    pub says: String,
+    pub summary: String,
     /// What is violated in it.
-    pub sights: Vec<(Claim, Sight)>,
+    pub evidence: Vec<(Claim, Evidence)>,
     /// The index of the first column.
     pub first: u64,
     /// How many columns there are.
@@ -101,7 +101,7 @@ pub struct LineRow {
     /// The server.
     pub server: Name,
     /// What it said.
-    pub says: String,
+    pub summary: String,
     /// Whether a claim is violated in it.
     pub breach: bool,
     /// Whether it comes after the playhead.
@@ -131,8 +131,8 @@ pub fn moment(trace: &Trace, place: usize, first: Option<u64>, columns: u64) -> 
         total: trace.total(),
         line,
         time: told.and_then(|told| told.seen.time_us).map(words::time),
-        says: told.map(words::told).unwrap_or_default(),
-        sights: trace.sights(line),
+        summary: told.map(words::told).unwrap_or_default(),
+        evidence: trace.evidence(line),
         first,
         columns,
         longest,
@@ -148,7 +148,7 @@ pub fn lines(trace: &Trace, places: Range<usize>, now: usize) -> Vec<LineRow> {
         place,
         line: told.line,
         server: told.seen.server.clone(),
-        says: words::told(told),
+        summary: words::told(told),
         breach: trace.breaches.binary_search(&place).is_ok(),
         later: place > now,
         now: place == now,
@@ -251,8 +251,8 @@ mod tests {
         let earlier = moment(&trace, 1, None, 4);
         assert_eq!(earlier.servers[3].role, Some(ObservedRole::Follower));
         assert_eq!(earlier.servers[1].role, None, "nobody heard of it yet");
-        let sights: Vec<Claim> = view.sights.iter().map(|(claim, _)| *claim).collect();
-        assert_eq!(sights, [Claim::ElectionSafety]);
+        let evidence: Vec<Claim> = view.evidence.iter().map(|(claim, _)| *claim).collect();
+        assert_eq!(evidence, [Claim::ElectionSafety]);
         assert_eq!(trace.next_breach(0), Some(4));
         assert_eq!(
             (trace.next_breach(4), trace.previous_breach(4)),
@@ -265,13 +265,13 @@ mod tests {
     #[test]
     fn a_line_is_said_in_the_language_of_the_reader() {
         let trace = trace(TWO_LEADERS);
-        let says = |place| moment(&trace, place, None, 4).says;
+        let summary = |place| moment(&trace, place, None, 4).summary;
         assert_eq!(
-            says(0),
+            summary(0),
             "starts, is a follower, is in term 1, its log from 1 on has terms 1 1, calls entry 1 committed"
         );
         assert_eq!(
-            in_german(|| says(1)),
+            in_german(|| summary(1)),
             "ist Leader, ist in Term 2, hat für a gestimmt, sein Log endet bei 3, hat Eintrag 2 aus Term 1"
         );
         assert!(moment(&trace, 2, None, 4).time.is_some());
@@ -304,10 +304,10 @@ mod tests {
     fn the_events_of_etcd_raft_are_called_as_it_calls_them() {
         let text = r#"{"tag":"trace","event":{"name":"SendRequestVoteRequest","nid":"1","state":{"term":1,"vote":"1","commit":0},"role":"StateCandidate","log":0,"msg":{"type":"MsgVote","from":"1","to":"2"}}}"#;
         let trace = trace(text);
-        let says = moment(&trace, 0, None, 4).says;
+        let summary = moment(&trace, 0, None, 4).summary;
         assert!(
-            says.starts_with("SendRequestVoteRequest MsgVote 1 \u{2192} 2: is a candidate"),
-            "{says}"
+            summary.starts_with("SendRequestVoteRequest MsgVote 1 \u{2192} 2: is a candidate"),
+            "{summary}"
         );
     }
 }

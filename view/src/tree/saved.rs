@@ -3,12 +3,12 @@
 
 use form_urlencoded::Serializer;
 
-use super::{Branch, Fork, Kept, MOST_BRANCHES, Tree};
+use super::{Branch, Fork, MOST_BRANCHES, SavedRun, Tree};
 use crate::link::{Link, decode, encode, pairs, value};
 
-impl Tree<Kept> {
+impl Tree<SavedRun> {
     /// All branches as text; `played` is the one that is played.
-    pub fn save(&self, played: &Kept) -> String {
+    pub fn save(&self, played: &SavedRun) -> String {
         let lines = self.branches.iter().map(|branch| {
             let mut place = Serializer::new(String::new());
             place.append_pair("branch", &branch.id.to_string());
@@ -17,7 +17,7 @@ impl Tree<Kept> {
                 place.append_pair("of", &fork.of.to_string());
                 place.append_pair("left", &fork.moment.to_string());
             }
-            let Kept { run, source } = branch.kept.as_ref().unwrap_or(played);
+            let SavedRun { run, source } = branch.stored.as_ref().unwrap_or(played);
             let link = Link::to(run, source.clone(), run.world().now().0);
             [place.finish(), encode(&link)].join("&")
         });
@@ -27,20 +27,20 @@ impl Tree<Kept> {
 
     /// Reads them, if what is played is still the branch that was played then. Its run is the
     /// one that is played already.
-    pub fn read(text: &str, played: &Kept) -> Option<Tree<Kept>> {
+    pub fn read(text: &str, played: &SavedRun) -> Option<Tree<SavedRun>> {
         let (current, lines) = text.split_once('\n')?;
         let current = current.parse().ok()?;
-        let mut branches: Vec<Branch<Kept>> = Vec::new();
+        let mut branches: Vec<Branch<SavedRun>> = Vec::new();
         for line in lines.lines().take(MOST_BRANCHES) {
             let (pairs, link) = (pairs(line).ok()?, decode(line).ok()?);
             let number = |name| value(&pairs, name)?.parse::<u64>().ok();
             let id = u32::try_from(number("branch")?).ok()?;
-            let kept = if id == current {
+            let stored = if id == current {
                 let is_same = link.source == played.source && link.seed == played.run.seed();
                 is_same.then_some(None)?
             } else {
                 let run = link.run().ok()?;
-                Some(Kept {
+                Some(SavedRun {
                     run,
                     source: link.source,
                 })
@@ -53,10 +53,10 @@ impl Tree<Kept> {
                 id,
                 name: value(&pairs, "name")?.to_owned(),
                 fork,
-                kept,
+                stored,
             });
         }
-        let played = branches.iter().filter(|branch| branch.kept.is_none());
+        let played = branches.iter().filter(|branch| branch.stored.is_none());
         let next = branches.iter().map(|branch| branch.id).max()? + 1;
         (played.count() == 1).then_some(Tree {
             branches,
@@ -74,28 +74,31 @@ mod tests {
 
     #[test]
     fn branches_are_the_same_when_the_page_was_loaded_anew() {
-        let kept = |text: &str, until_us| Kept {
+        let stored = |text: &str, until_us| SavedRun {
             run: run_of(text, until_us),
             source: Source::Text(text.to_owned()),
         };
         let (three, five) = ("servers 3\nclient pause 20ms\n", "servers 5\n");
         let mut tree = Tree::new("");
-        tree.fork("crash 1 & more".to_owned(), 100, kept(three, 900_000));
-        tree.fork("other servers".to_owned(), 0, kept(three, 700_000));
-        let played = kept(five, 500_000);
+        tree.fork("crash 1 & more".to_owned(), 100, stored(three, 900_000));
+        tree.fork("other servers".to_owned(), 0, stored(three, 700_000));
+        let played = stored(five, 500_000);
         let text = tree.save(&played);
         let read = Tree::read(&text, &played).unwrap();
         assert_eq!((read.current, read.next), (tree.current, tree.next));
         for (branch, before) in read.branches.iter().zip(&tree.branches) {
             assert_eq!((branch.id, &branch.name), (before.id, &before.name));
             assert_eq!(branch.fork, before.fork);
-            let digest = |kept: &Kept| kept.run.world().digest();
+            let digest = |stored: &SavedRun| stored.run.world().digest();
             assert_eq!(
-                branch.kept.as_ref().map(digest),
-                before.kept.as_ref().map(digest)
+                branch.stored.as_ref().map(digest),
+                before.stored.as_ref().map(digest)
             );
         }
-        assert!(Tree::read(&text, &kept(three, 0)).is_none(), "another run");
+        assert!(
+            Tree::read(&text, &stored(three, 0)).is_none(),
+            "another run"
+        );
         for broken in [
             "",
             "2",

@@ -81,7 +81,7 @@ pub struct BreakIt {
 }
 
 /// What is wrong, and what comes of it.
-pub fn harm(seen: &Detail) -> (String, &'static str) {
+pub fn failure(seen: &Detail) -> (String, &'static str) {
     let words = broken();
     let with = |(text, then): &(Text<1>, &'static str), gap: &dyn std::fmt::Display| {
         (text.with([gap]), *then)

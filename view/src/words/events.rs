@@ -1,8 +1,8 @@
 //! What happened, in one plain sentence, and the paper's words for it.
 
 use raftworks_sim::{
-    Address, Answer, Ask, Body, Effect, Event, EventKind, LossReason, MessageId, Outcome, Packet,
-    ServerId, World,
+    Address, Answer, Body, Effect, Event, EventKind, Invocation, LossReason, MessageId, Outcome,
+    Packet, ServerId, World,
 };
 
 use super::actions::acted;
@@ -162,9 +162,9 @@ fn delivered(event: &Event, id: MessageId, packet: &Packet) -> Sentence {
             }
         }
         Packet::Request(request) => {
-            let what = match &request.ask {
-                Ask::Command(command) => self::command(command),
-                Ask::Read { key, .. } => read_of(key),
+            let what = match &request.invocation {
+                Invocation::Command(command) => self::command(command),
+                Invocation::Read { key, .. } => read_of(key),
             };
             let refused = event.effects.iter().find_map(|effect| match effect {
                 Effect::Refused { by, why, .. } => Some((by, why)),

@@ -18,8 +18,8 @@ pub struct Page {
     /// In the language that is not shown, since who looks for it does not read this one.
     pub language: &'static str,
     /// While what is fetched later is on its way, and when it did not come.
-    pub later: &'static str,
-    pub later_missing: &'static str,
+    pub loading: &'static str,
+    pub load_failed: &'static str,
     pub close: &'static str,
     /// Why a run was stopped.
     pub stopped: Text<1>,

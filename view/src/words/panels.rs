@@ -293,7 +293,7 @@ fn carried(packet: &Packet) -> String {
             }
             _ => "",
         },
-        Packet::Request(request) => return format!(", {}", request.ask),
+        Packet::Request(request) => return format!(", {}", request.invocation),
         Packet::Response(_) | Packet::Key { .. } => "",
     };
     text.to_owned()
@@ -356,7 +356,7 @@ pub fn operation(record: &Record, point: Option<u64>) -> String {
     };
     let who = client_name(record.client.0);
     let asked = time(record.invoked.time.0);
-    let values: [&dyn std::fmt::Display; 5] = [&who, &record.ask, &asked, &effect, &end];
+    let values: [&dyn std::fmt::Display; 5] = [&who, &record.invocation, &asked, &effect, &end];
     words.operation.with(values)
 }
 

@@ -1,4 +1,4 @@
-//! The player: words, picture, hands and the bar of time.
+//! The player: words, picture, transport and the bar of time.
 
 use raftworks_sim::ServerId;
 
@@ -27,7 +27,7 @@ pub struct Player {
     pub own_scenario: &'static str,
     /// For a list in which the event has a number.
     pub event: Text<1>,
-    pub hands: &'static str,
+    pub transport: &'static str,
     pub play: &'static str,
     pub pause: &'static str,
     pub back: &'static str,

@@ -6,7 +6,7 @@ use std::fmt::Display;
 
 use raftworks_sim::Role;
 use raftworks_sim::trace::json::{Differs, Replay, Told};
-use raftworks_sim::trace::{Applied, CLAIMS, Claim, ObservedRole, Sight};
+use raftworks_sim::trace::{Applied, CLAIMS, Claim, Evidence, ObservedRole};
 
 pub use self::wrong::trace_refused;
 use super::text::Text;
@@ -102,7 +102,7 @@ pub struct Traces {
     pub applied_to: Text<1>,
     pub applies: Text<1>,
     /// What was seen where a claim did not hold.
-    pub seen: fn(&Sight) -> String,
+    pub seen: fn(&Evidence) -> String,
     /// A line, what is wrong with it.
     pub wrong: Text<2>,
     pub too_large: Text<2>,
@@ -138,7 +138,7 @@ pub struct Traces {
 
 /// What was seen where a claim did not hold, in texts: of every language but English, in
 /// which the simulator says it itself.
-pub struct Sights {
+pub struct EvidenceWords {
     pub two_leaders: Text<3>,
     /// A server, its term, who did not vote for it, how many those are, and of how many.
     pub not_elected: Text<5>,
@@ -227,19 +227,19 @@ pub fn told(told: &Told) -> String {
 }
 
 /// What was seen where a claim did not hold.
-pub fn sight(sight: &Sight) -> String {
-    (traces().seen)(sight)
+pub fn evidence(evidence: &Evidence) -> String {
+    (traces().seen)(evidence)
 }
 
 /// The same, in these texts.
-pub(super) fn sight_in(words: &Sights, sight: &Sight) -> String {
-    match sight {
-        Sight::TwoLeaders {
+pub(super) fn evidence_in(words: &EvidenceWords, evidence: &Evidence) -> String {
+    match evidence {
+        Evidence::TwoLeaders {
             term,
             first,
             second,
         } => words.two_leaders.with([term, first, second]),
-        Sight::NotElected {
+        Evidence::NotElected {
             server,
             term,
             without,
@@ -250,7 +250,7 @@ pub(super) fn sight_in(words: &Sights, sight: &Sight) -> String {
                 .not_elected
                 .with([server, term, &names, &count, voters])
         }
-        Sight::NotOnMajority {
+        Evidence::NotOnMajority {
             server,
             index,
             without,
@@ -261,23 +261,23 @@ pub(super) fn sight_in(words: &Sights, sight: &Sight) -> String {
                 .not_on_majority
                 .with([server, index, &names, &count, voters])
         }
-        Sight::TwoVotes {
+        Evidence::TwoVotes {
             server,
             term,
             first,
             second,
         } => words.two_votes.with([server, term, first, second]),
-        Sight::OlderTerm {
+        Evidence::OlderTerm {
             server,
             before,
             term,
         } => words.older_term.with([server, before, term]),
-        Sight::LeaderRemoved {
+        Evidence::LeaderRemoved {
             server,
             term,
             index,
         } => words.leader_removed.with([server, term, index]),
-        Sight::LogsDiffer {
+        Evidence::LogsDiffer {
             server,
             index,
             term,
@@ -291,13 +291,13 @@ pub(super) fn sight_in(words: &Sights, sight: &Sight) -> String {
             before,
             elsewhere,
         ]),
-        Sight::LeaderLacks {
+        Evidence::LeaderLacks {
             server,
             term,
             index,
             in_term,
         } => words.leader_lacks.with([server, term, index, in_term]),
-        Sight::CommitsDiffer {
+        Evidence::CommitsDiffer {
             server,
             index,
             term,
@@ -306,27 +306,27 @@ pub(super) fn sight_in(words: &Sights, sight: &Sight) -> String {
         } => words
             .commits_differ
             .with([server, index, term, other, other_term]),
-        Sight::CommitFell {
+        Evidence::CommitFell {
             server,
             before,
             commit,
         } => words.commit_fell.with([server, before, commit]),
-        Sight::CommittedNotThere {
+        Evidence::CommittedNotThere {
             server,
             commit,
             last,
         } => words.committed_not_there.with([server, commit, last]),
-        Sight::AppliedNotCommitted {
+        Evidence::AppliedNotCommitted {
             server,
             applied,
             commit,
         } => words.applied_not_committed.with([server, applied, commit]),
-        Sight::AppliedFell {
+        Evidence::AppliedFell {
             server,
             before,
             applied,
         } => words.applied_fell.with([server, before, applied]),
-        Sight::AppliedDiffer {
+        Evidence::AppliedDiffer {
             server,
             index,
             other,
@@ -397,87 +397,87 @@ mod tests {
         let name = |text: &str| text.into();
         let (server, other) = (name("s7"), name("s8"));
         for seen in [
-            Sight::TwoLeaders {
+            Evidence::TwoLeaders {
                 term: 3,
                 first: name("s7"),
                 second: name("s8"),
             },
-            Sight::TwoVotes {
+            Evidence::TwoVotes {
                 server: name("s1"),
                 term: 3,
                 first: name("s7"),
                 second: name("s8"),
             },
-            Sight::OlderTerm {
+            Evidence::OlderTerm {
                 server: name("s7"),
                 before: 5,
                 term: 4,
             },
-            Sight::LeaderRemoved {
+            Evidence::LeaderRemoved {
                 server: name("s7"),
                 term: 3,
                 index: 9,
             },
-            Sight::LogsDiffer {
+            Evidence::LogsDiffer {
                 server: name("s7"),
                 index: 9,
                 term: 3,
                 before: 1,
                 elsewhere: 2,
             },
-            Sight::LeaderLacks {
+            Evidence::LeaderLacks {
                 server: name("s7"),
                 term: 3,
                 index: 9,
                 in_term: 2,
             },
-            Sight::CommitsDiffer {
+            Evidence::CommitsDiffer {
                 server,
                 index: 9,
                 term: 3,
                 other,
                 other_term: 2,
             },
-            Sight::CommitFell {
+            Evidence::CommitFell {
                 server: name("s7"),
                 before: 5,
                 commit: 4,
             },
-            Sight::CommittedNotThere {
+            Evidence::CommittedNotThere {
                 server: name("s7"),
                 commit: 5,
                 last: 4,
             },
-            Sight::AppliedNotCommitted {
+            Evidence::AppliedNotCommitted {
                 server: name("s7"),
                 applied: 5,
                 commit: 4,
             },
-            Sight::NotElected {
+            Evidence::NotElected {
                 server: name("s7"),
                 term: 3,
                 without: vec![name("s8")],
                 voters: 2,
             },
-            Sight::NotOnMajority {
+            Evidence::NotOnMajority {
                 server: name("s7"),
                 index: 4,
                 without: vec![name("s8")],
                 voters: 2,
             },
-            Sight::AppliedFell {
+            Evidence::AppliedFell {
                 server: name("s7"),
                 before: 5,
                 applied: 4,
             },
-            Sight::AppliedDiffer {
+            Evidence::AppliedDiffer {
                 server: name("s7"),
                 index: 9,
                 other: name("s8"),
             },
         ] {
-            assert_eq!(sight(&seen), seen.to_string());
-            let german = in_german(|| sight(&seen));
+            assert_eq!(evidence(&seen), seen.to_string());
+            let german = in_german(|| evidence(&seen));
             assert_ne!(german, seen.to_string());
             assert_eq!(numbers(&german), numbers(&seen.to_string()), "{german}");
         }

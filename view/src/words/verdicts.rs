@@ -89,11 +89,11 @@ pub fn linear(view: &Linear) -> String {
 
 /// An operation, as its client would tell it.
 fn heard(operation: &Heard) -> String {
-    let (words, client, ask) = (verdicts(), &operation.client, &operation.ask);
+    let (words, client, invocation) = (verdicts(), &operation.client, &operation.invocation);
     match &operation.answer {
-        Some(answer) if answer == words.done => words.asked.with([client, ask]),
-        Some(answer) => words.answered.with([client, ask, answer]),
-        None => words.unanswered.with([client, ask]),
+        Some(answer) if answer == words.done => words.asked.with([client, invocation]),
+        Some(answer) => words.answered.with([client, invocation, answer]),
+        None => words.unanswered.with([client, invocation]),
     }
 }
 

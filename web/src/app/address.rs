@@ -36,8 +36,8 @@ struct Written {
 /// The room that the address asks for, and what it asks there, if that is yet to be read.
 pub(crate) fn place_in(fragment: &str) -> (Room, Change) {
     let room = link::room(fragment).unwrap_or(Room::Explore);
-    let asks = room.is_in(Room::Labs).then(|| fragment.into());
-    (room, Change::Follow(asks))
+    let lab_query = room.is_in(Room::Labs).then(|| fragment.into());
+    (room, Change::Follow(lab_query))
 }
 
 /// Opens what the address says, or tells what is wrong with it. A room alone is entered with the
@@ -62,10 +62,10 @@ pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
     let written = use_mut_ref(Written::default);
     let turns = use_mut_ref(Turns::default);
     let place = use_mut_ref(Place::default);
-    let asks = lazy.map_or(String::new(), |lazy| (lazy.asks)(&ui.page));
+    let lab_query = lazy.map_or(String::new(), |lazy| (lazy.lab_query)(&ui.page));
     *place.borrow_mut() = Place {
         page: Rc::clone(&ui.page),
-        asks: asks.clone(),
+        lab_query: lab_query.clone(),
     };
     {
         let (written, run) = (Rc::clone(&written), ui.run.clone());
@@ -82,16 +82,16 @@ pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
                 turns.borrow().cancel();
                 match open(&player, &fragment) {
                     Ok(()) => {
-                        let (room, asks) = place_in(&fragment);
+                        let (room, lab_query) = place_in(&fragment);
                         run.emit(Command::Page(Change::Room(room)));
-                        run.emit(Command::Page(asks));
+                        run.emit(Command::Page(lab_query));
                     }
                     Err(refused) => player.notify(refused),
                 }
             };
             // An address has no room for other branches.
             let left = move |_: &web_sys::Event| {
-                browser::keep_in_window(BRANCHES, kept.save_branches().as_deref());
+                browser::store_for_session(BRANCHES, kept.save_branches().as_deref());
             };
             let listeners = browser::window().map(|window| {
                 let follow = Listener::new(&window, "hashchange", follow);
@@ -101,7 +101,7 @@ pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
         });
     }
     let is_read = ui.page.followed.is_none();
-    let key = (ui.player.clone(), ui.page.room, asks, is_read);
+    let key = (ui.player.clone(), ui.page.room, lab_query, is_read);
     use_effect_with(key, move |(player, ..)| {
         let shown = player.clone();
         let follow = move || {
@@ -123,24 +123,24 @@ pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
 #[derive(Default)]
 struct Place {
     page: Rc<Page>,
-    asks: String,
+    lab_query: String,
 }
 
-fn write(player: &Player, Place { page, asks }: &Place, written: &Rc<RefCell<Written>>) {
+fn write(player: &Player, Place { page, lab_query }: &Place, written: &Rc<RefCell<Written>>) {
     // The room reads first what the address asks.
     if page.followed.is_some() {
         return;
     }
     let link = player.link();
     let moment = link.split_once('#').map_or("", |(_, moment)| moment);
-    let fragment = link::in_room(page.room, asks, moment);
+    let fragment = link::in_room(page.room, lab_query, moment);
     let mut written = written.borrow_mut();
     if fragment == written.fragment || fragment.len() > link::MAX_BYTES {
         return;
     }
     let actions = player.with(|run, _| run.actions().len());
     let step = (
-        player.story(),
+        player.generation(),
         actions,
         page.room,
         discriminant(&page.asked),

@@ -11,13 +11,13 @@ use raftworks_view::link::{LANGUAGE, language as asked_for};
 use raftworks_view::words::{self, Language};
 
 /// The language to begin with: of the address, or of what the browser prefers.
-pub fn first(query: &str, preferred: &[String]) -> Language {
+pub(crate) fn first(query: &str, preferred: &[String]) -> Language {
     let of_browser = || preferred.iter().find_map(|code| Language::of(code));
     asked_for(query).or_else(of_browser).unwrap_or_default()
 }
 
 /// A query that asks for a language, and else what it asked for before.
-pub fn query_with(query: &str, language: Language) -> String {
+pub(crate) fn query_with(query: &str, language: Language) -> String {
     let mut pairs = Serializer::new(String::new());
     pairs.extend_pairs(parse(query.as_bytes()).filter(|(name, _)| name != LANGUAGE));
     pairs.append_pair(LANGUAGE, language.code());
@@ -25,7 +25,7 @@ pub fn query_with(query: &str, language: Language) -> String {
 }
 
 /// Begins to speak, and goes on with what is shown.
-pub fn begin(mode: Mode, show: impl FnOnce() + 'static) {
+pub(crate) fn begin(mode: Mode, show: impl FnOnce() + 'static) {
     let first = first(&browser::query(), &browser::preferred_languages());
     choose_then(first, move || {
         announce(mode);
@@ -34,11 +34,11 @@ pub fn begin(mode: Mode, show: impl FnOnce() + 'static) {
 }
 
 /// Speaks another language from now on. Nothing but the words changes.
-pub fn speak(player: &Player, language: Language) {
+pub(crate) fn speak(player: &Player, language: Language) {
     let player = player.clone();
     choose_then(language, move || {
         if words::language() != language {
-            return player.notify(|| words::page().later_missing.to_owned());
+            return player.notify(|| words::page().load_failed.to_owned());
         }
         browser::set_query(&query_with(&browser::query(), language));
         announce(Mode::Page);

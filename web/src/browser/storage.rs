@@ -11,7 +11,7 @@ fn storage() -> Option<web_sys::Storage> {
 pub const CHAPTER: &str = "raftworks-chapter";
 
 /// Keeps a word on the reader's own machine.
-pub fn keep(name: &str, word: &str) {
+pub fn store(name: &str, word: &str) {
     if let Some(storage) = storage() {
         let _ = storage.set_item(name, word);
     }
@@ -25,7 +25,7 @@ pub fn forget(name: &str) {
 }
 
 /// The word that was kept.
-pub fn kept(name: &str) -> Option<String> {
+pub fn load(name: &str) -> Option<String> {
     storage()?.get_item(name).ok().flatten()
 }
 
@@ -37,7 +37,7 @@ fn window_storage() -> Option<web_sys::Storage> {
 }
 
 /// Keeps a text until this window is closed, or keeps none.
-pub fn keep_in_window(name: &str, text: Option<&str>) {
+pub fn store_for_session(name: &str, text: Option<&str>) {
     if let Some(storage) = window_storage() {
         let _ = match text {
             Some(text) => storage.set_item(name, text),
@@ -47,6 +47,6 @@ pub fn keep_in_window(name: &str, text: Option<&str>) {
 }
 
 /// The text that was kept in this window.
-pub fn kept_in_window(name: &str) -> Option<String> {
+pub fn load_for_session(name: &str) -> Option<String> {
     window_storage()?.get_item(name).ok().flatten()
 }

@@ -13,7 +13,7 @@ use raftworks_view::words;
 
 /// The menu.
 #[component]
-pub fn Branches(ui: &Ui) -> Html {
+pub(crate) fn Branches(ui: &Ui) -> Html {
     let player = &ui.player;
     let list = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
         player.with_tree(|tree| branches(tree, run))

@@ -16,7 +16,7 @@ use raftworks_view::words;
 
 /// Properties of [`Compare`].
 #[derive(Properties, PartialEq)]
-pub struct CompareProps {
+pub(crate) struct CompareProps {
     /// The player.
     pub player: Player,
     /// What is selected.
@@ -27,7 +27,7 @@ pub struct CompareProps {
 
 /// Two branches side by side.
 #[component]
-pub fn Compare(props: &CompareProps) -> Html {
+pub(crate) fn Compare(props: &CompareProps) -> Html {
     let player = &props.player;
     let list = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
         player.with_tree(|tree| branches(tree, run))

@@ -15,7 +15,7 @@ use crate::ui::icons::{Icon, icon};
 #[component]
 pub(crate) fn Contents(ui: &Ui) -> Html {
     let now = ui.player.scenario_key();
-    let reached = browser::kept(browser::CHAPTER).and_then(|key| chapter(&key));
+    let reached = browser::load(browser::CHAPTER).and_then(|key| chapter(&key));
     let entry = |file: &'static ScenarioFile| {
         let run = ui.run.clone();
         let onclick = Callback::from(move |_: MouseEvent| {

@@ -15,7 +15,7 @@ const QUIET_MS: i32 = 250;
 
 /// Properties of [`ControlRow`].
 #[derive(Properties, PartialEq)]
-pub struct ControlProps {
+pub(crate) struct ControlProps {
     /// The player.
     pub player: Player,
     /// The control.
@@ -26,7 +26,7 @@ pub struct ControlProps {
 }
 
 /// The controls of what is selected: those that are shown, or those that are folded.
-pub fn groups(player: &Player, groups: &[Group], open: bool) -> Html {
+pub(crate) fn groups(player: &Player, groups: &[Group], open: bool) -> Html {
     let shown = groups
         .iter()
         .enumerate()
@@ -46,7 +46,7 @@ pub fn groups(player: &Player, groups: &[Group], open: bool) -> Html {
         match group.topic {
             None => html! { <div key={place}>{ body }</div> },
             Some(topic) => html! {
-                <details class="hands" key={place} {open} data-group={topic.key()}>
+                <details  key={place} {open} data-group={topic.key()}>
                     <summary>{ words::topic(topic) }</summary>
                     { body }
                 </details>
@@ -83,7 +83,7 @@ fn rows(player: &Player, controls: &[&Control]) -> Html {
 /// One control. A component, so that what somebody is moving stays in their hand while
 /// time passes.
 #[component]
-pub fn ControlRow(props: &ControlProps) -> Html {
+pub(crate) fn ControlRow(props: &ControlProps) -> Html {
     let control = &props.control;
     let refused = use_state_eq(|| None::<String>);
     // Where the slider stands while it is moved, and for as long as nothing else is known.
@@ -177,7 +177,7 @@ fn show_beside(player: &Player, change: SetupChange, name: String) -> Result<(),
 }
 
 /// Changes an option of Raft, now or from the start beside this run.
-pub fn switch(player: &Player, setting: Setting, beside: bool) -> Result<(), String> {
+pub(crate) fn switch(player: &Player, setting: Setting, beside: bool) -> Result<(), String> {
     if beside {
         return show_beside(player, SetupChange::Setting(setting), setting.to_string());
     }

@@ -32,7 +32,7 @@ const MOST_LOGGED: u64 = 100_000;
 
 /// Properties of [`Diagram`].
 #[derive(Properties, PartialEq)]
-pub struct DiagramProps {
+pub(crate) struct DiagramProps {
     /// The player.
     pub player: Player,
     /// What is selected.
@@ -42,7 +42,7 @@ pub struct DiagramProps {
 }
 
 /// What happens to the diagram.
-pub enum Msg {
+pub(crate) enum Msg {
     /// Zoom by a factor, around the playhead.
     Zoom(f64),
     /// Zoom by the wheel, around the pointer.
@@ -87,7 +87,7 @@ struct Grip {
 }
 
 /// The space-time diagram.
-pub struct Diagram {
+pub(crate) struct Diagram {
     surface: Rc<Surface>,
     grip: Option<Grip>,
     lanes: (usize, usize),

@@ -10,7 +10,7 @@ use raftworks_view::page::Dialog;
 
 /// The file that was dropped last, for the dialog that is opened then.
 #[hook]
-pub fn use_dropped(open: &Callback<Dialog>) -> Option<File> {
+pub(crate) fn use_dropped(open: &Callback<Dialog>) -> Option<File> {
     let dropped = use_state_eq(|| None::<File>);
     let set = dropped.setter();
     use_effect_with(open.clone(), move |open| {

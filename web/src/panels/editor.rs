@@ -30,14 +30,14 @@ const ANNOUNCE_AFTER_MS: i32 = 900;
 /// What was typed and not run, and the scenario that it began as. It outlives
 /// the dialog and the page, so that closing them loses nothing.
 #[derive(Clone, PartialEq)]
-pub struct Draft(Rc<RefCell<Option<(String, String)>>>);
+pub(crate) struct Draft(Rc<RefCell<Option<(String, String)>>>);
 
 /// Where it is kept, on the reader's own machine.
-const KEPT: [&str; 2] = ["raftworks-draft-of", "raftworks-draft"];
+const STORAGE_KEYS: [&str; 2] = ["raftworks-draft-of", "raftworks-draft"];
 
 impl Default for Draft {
     fn default() -> Draft {
-        let [began, text] = KEPT.map(browser::kept);
+        let [began, text] = STORAGE_KEYS.map(browser::load);
         Draft(Rc::new(RefCell::new(began.zip(text))))
     }
 }
@@ -50,20 +50,20 @@ impl Draft {
     }
 
     fn keep(&self, began: String, text: String) {
-        browser::keep(KEPT[0], &began);
-        browser::keep(KEPT[1], &text);
+        browser::store(STORAGE_KEYS[0], &began);
+        browser::store(STORAGE_KEYS[1], &text);
         *self.0.borrow_mut() = Some((began, text));
     }
 
     fn forget(&self) {
-        KEPT.into_iter().for_each(browser::forget);
+        STORAGE_KEYS.into_iter().for_each(browser::forget);
         self.0.take();
     }
 }
 
 /// Properties of [`Editor`].
 #[derive(Properties, PartialEq)]
-pub struct EditorProps {
+pub(crate) struct EditorProps {
     /// The player.
     pub player: Player,
     /// Closes the dialog.
@@ -145,7 +145,7 @@ impl Field {
 
 /// The editor.
 #[component]
-pub fn Editor(props: &EditorProps) -> Html {
+pub(crate) fn Editor(props: &EditorProps) -> Html {
     let field = Field {
         area: use_node_ref(),
         typed: use_state_eq(|| (Rc::from(""), 0)),

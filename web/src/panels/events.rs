@@ -24,14 +24,14 @@ pub(crate) const ROW: f64 = 44.0;
 
 /// Properties of a panel that reads the run.
 #[derive(Properties, PartialEq)]
-pub struct PanelProps {
+pub(crate) struct PanelProps {
     /// The player.
     pub player: Player,
 }
 
 /// The list of events.
 #[component]
-pub fn Events(props: &SelectingProps) -> Html {
+pub(crate) fn Events(props: &SelectingProps) -> Html {
     let player = &props.player;
     use_effect_with(player.clone(), |player| {
         player.show_search(true);
@@ -44,9 +44,15 @@ pub fn Events(props: &SelectingProps) -> Html {
     let key = (player.clone(), sentences, (*list.first, list.count, row_px));
     let view = use_view(player, Pace::Calm, key, |key, run, _| {
         let (player, sentences, window) = key;
-        let story = player.story();
+        let generation = player.generation();
         player.with_matches(|matches| {
-            events(run, matches, *window, &mut sentences.borrow_mut(), story)
+            events(
+                run,
+                matches,
+                *window,
+                &mut sentences.borrow_mut(),
+                generation,
+            )
         })
     });
     use_settled(&list, view.total, view.first);
@@ -84,7 +90,7 @@ pub fn Events(props: &SelectingProps) -> Html {
 }
 
 /// Shows the list, with the field of the search in focus.
-pub fn find_events(_: &Player) {
+pub(crate) fn find_events(_: &Player) {
     crate::browser::press("[data-action=view-events]");
     crate::browser::soon(|| {
         let document = crate::browser::document();

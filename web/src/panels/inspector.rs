@@ -12,7 +12,7 @@ use raftworks_view::words;
 
 /// Properties of [`Inspector`].
 #[derive(Properties, PartialEq)]
-pub struct InspectorProps {
+pub(crate) struct InspectorProps {
     /// The player.
     pub player: Player,
     /// What is selected.
@@ -21,7 +21,7 @@ pub struct InspectorProps {
 
 /// What is selected, in full.
 #[component]
-pub fn Inspector(props: &InspectorProps) -> Html {
+pub(crate) fn Inspector(props: &InspectorProps) -> Html {
     let view = use_view(
         &props.player,
         Pace::Calm,
@@ -154,7 +154,7 @@ fn state_list(state: &[(String, String)]) -> Html {
 }
 
 /// What some of the shapes mean, by the classes that draw them.
-pub fn samples(wanted: impl Fn(&str) -> bool) -> Html {
+pub(crate) fn samples(wanted: impl Fn(&str) -> bool) -> Html {
     let all = words::legend().into_iter();
     html! {
         <ul class="legend">
@@ -166,7 +166,7 @@ pub fn samples(wanted: impl Fn(&str) -> bool) -> Html {
 }
 
 /// What the shapes mean, while nothing is selected.
-pub fn legend() -> Html {
+pub(crate) fn legend() -> Html {
     html! {
         <>
             <h2>{ words::help().legend_title }</h2>

@@ -27,7 +27,7 @@ const MARK: &str = "legend-next";
 
 /// Properties of [`Logs`].
 #[derive(Properties, PartialEq)]
-pub struct LogsProps {
+pub(crate) struct LogsProps {
     /// The player.
     pub player: Player,
     /// What is selected.
@@ -43,7 +43,7 @@ type Place = (usize, u64);
 
 /// The logs.
 #[component]
-pub fn Logs(props: &LogsProps) -> Html {
+pub(crate) fn Logs(props: &LogsProps) -> Html {
     // The first index shown, or the end, whatever comes.
     let first = use_state_eq(|| None::<u64>);
     let top = use_state_eq(|| 0_usize);

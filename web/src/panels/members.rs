@@ -12,14 +12,14 @@ use raftworks_view::words;
 
 /// Properties of [`MembersForm`].
 #[derive(Properties, PartialEq)]
-pub struct MembersProps {
+pub(crate) struct MembersProps {
     /// The player.
     pub player: Player,
 }
 
 /// What the members are, and what they are to be.
 #[component]
-pub fn MembersForm(props: &MembersProps) -> Html {
+pub(crate) fn MembersForm(props: &MembersProps) -> Html {
     let view = use_view(&props.player, Pace::Calm, (), |(), run, _| {
         members(run.world())
     });

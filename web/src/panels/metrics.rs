@@ -16,13 +16,13 @@ use raftworks_view::words;
 
 /// The metrics.
 #[component]
-pub fn Metrics(props: &PanelProps) -> Html {
+pub(crate) fn Metrics(props: &PanelProps) -> Html {
     let player = &props.player;
     let counts = use_memo((), |()| RefCell::new(Counts::default()));
     let key = (player.clone(), counts);
     let view: Rc<MetricsView> = use_view(player, Pace::Calm, key, |(player, counts), run, head| {
         let mut counts = counts.borrow_mut();
-        counts.follow(run, player.story());
+        counts.follow(run, player.generation());
         counts.view(run, whole_us(run), head.time_us)
     });
     let place = use_node_ref();

@@ -11,7 +11,7 @@ use raftworks_view::words;
 
 /// Properties of a panel that selects.
 #[derive(Properties, PartialEq)]
-pub struct SelectingProps {
+pub(crate) struct SelectingProps {
     /// The player.
     pub player: Player,
     /// What is selected.
@@ -22,7 +22,7 @@ pub struct SelectingProps {
 
 /// What comes next.
 #[component]
-pub fn Next(props: &SelectingProps) -> Html {
+pub(crate) fn Next(props: &SelectingProps) -> Html {
     let view = use_view(&props.player, Pace::Calm, (), |(), run, head| {
         next(run, head.time_us)
     });

@@ -29,7 +29,7 @@ const RADIUS: f64 = 15.0;
 
 /// Properties of [`Observed`].
 #[derive(Properties, PartialEq)]
-pub struct ObservedProps {
+pub(crate) struct ObservedProps {
     /// The trace.
     pub trace: Rc<Trace>,
     /// Whether what is claimed of it is told here.
@@ -39,7 +39,7 @@ pub struct ObservedProps {
 
 /// A trace of another program.
 #[component]
-pub fn Observed(props: &ObservedProps) -> Html {
+pub(crate) fn Observed(props: &ObservedProps) -> Html {
     let (trace, words) = (&props.trace, words::traces());
     let place = use_state_eq(|| 0_usize);
     let first = use_state_eq(|| None::<u64>);
@@ -72,7 +72,7 @@ pub fn Observed(props: &ObservedProps) -> Html {
         let table = table.clone();
         use_effect_with(view.place, move |_| {
             if let Some(table) = table.cast::<Element>() {
-                keep_in_sight(&table);
+                keep_in_view(&table);
             }
         });
     }
@@ -154,9 +154,9 @@ fn here(view: &MomentView) -> Html {
                 { words.here.with([&view.line, &(view.place + 1), &view.total]) }
                 if let Some(time) = &view.time { { ", " }{ time } }
             </p>
-            <p>{ for told.map(|row| html! { <b>{ &row.name }{ " " }</b> }) }{ &view.says }</p>
-            { for view.sights.iter().map(|(claim, sight)| html! {
-                <p key={claim.name()} class="broken">{ "✗ " }<span lang="en">{ claim.name() }</span>{ ": " }{ words::sight(sight) }</p>
+            <p>{ for told.map(|row| html! { <b>{ &row.name }{ " " }</b> }) }{ &view.summary }</p>
+            { for view.evidence.iter().map(|(claim, evidence)| html! {
+                <p key={claim.name()} class="broken">{ "✗ " }<span lang="en">{ claim.name() }</span>{ ": " }{ words::evidence(evidence) }</p>
             }) }
         </div>
     }
@@ -184,7 +184,7 @@ fn servers(view: &MomentView, first: &UseStateHandle<Option<u64>>, table: &NodeR
 }
 
 /// Scrolls the servers, and nothing else, to the one that the line is about.
-fn keep_in_sight(table: &Element) {
+fn keep_in_view(table: &Element) {
     let Some(row) = table.query_selector("tr.selected").ok().flatten() else {
         return;
     };
@@ -322,7 +322,7 @@ fn scrolled(list: &List, shown: &[LineRow], go: &Callback<usize>) -> Html {
                 <span class="event-lane">{ &row.server }</span>
                 <span class="event-says">
                     if row.breach { <b class="broken">{ "✗ " }</b> }
-                    { &row.says }
+                    { &row.summary }
                 </span>
             </div>
         }

@@ -36,7 +36,7 @@ struct Surface {
 }
 
 /// What happens to it.
-pub enum Msg {
+pub(crate) enum Msg {
     /// Zoom by a factor.
     Zoom(f64),
     /// Move by a part of what is shown.
@@ -60,7 +60,7 @@ pub enum Msg {
 }
 
 /// The operations of clients.
-pub struct Operations {
+pub(crate) struct Operations {
     surface: Rc<Surface>,
     grip: Option<(f64, f64, bool)>,
     /// How many clients there are, whether none has asked, and what is spoken.

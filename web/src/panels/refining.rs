@@ -21,7 +21,7 @@ const AT_ONCE: u64 = 100;
 
 /// The comparison; clones are the same one.
 #[derive(Clone)]
-pub struct Refining(Rc<Inner>);
+pub(crate) struct Refining(Rc<Inner>);
 
 struct Inner {
     player: Player,
@@ -47,7 +47,7 @@ impl PartialEq for Refining {
 
 impl Refining {
     /// Of what this player plays; off at first.
-    pub fn new(player: Player) -> Refining {
+    pub(crate) fn new(player: Player) -> Refining {
         Refining(Rc::new(Inner {
             player,
             on: RefCell::new(None),
@@ -58,17 +58,17 @@ impl Refining {
     }
 
     /// Whether it is on.
-    pub fn is_on(&self) -> bool {
+    pub(crate) fn is_on(&self) -> bool {
         self.0.on.borrow().is_some()
     }
 
     /// What it came to so far.
-    pub fn found(&self) -> Option<Rc<Refined>> {
+    pub(crate) fn found(&self) -> Option<Rc<Refined>> {
         self.0.found.borrow().clone()
     }
 
     /// Begins from the beginning of the run, or ends.
-    pub fn switch(&self, on: bool) {
+    pub(crate) fn switch(&self, on: bool) {
         *self.0.found.borrow_mut() = None;
         self.0.turns.cancel();
         let begin = || On {
@@ -82,7 +82,7 @@ impl Refining {
     }
 
     /// Tells somebody of what is found, in place of the page, or nobody again.
-    pub fn show(&self, shown: Option<Callback<()>>) {
+    pub(crate) fn show(&self, shown: Option<Callback<()>>) {
         *self.0.shown.borrow_mut() = shown;
     }
 

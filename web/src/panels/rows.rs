@@ -16,7 +16,7 @@ use raftworks_view::rows::Rows;
 const BELOW_PX: f64 = 120.0;
 
 /// A list, as its component sees it.
-pub struct List {
+pub(crate) struct List {
     /// What scrolls.
     pub place: NodeRef,
     /// What is as high as the whole list.
@@ -33,7 +33,7 @@ pub struct List {
 
 /// A list of rows of this height.
 #[hook]
-pub fn use_list(row_px: f64) -> List {
+pub(crate) fn use_list(row_px: f64) -> List {
     let (place, whole) = (use_node_ref(), use_node_ref());
     let first = use_state_eq(|| None::<u64>);
     let count = use_state_eq(|| 12_u64);
@@ -63,7 +63,7 @@ pub fn use_list(row_px: f64) -> List {
 
 impl List {
     /// The list when it has so many rows.
-    pub fn rows(&self, total: u64) -> Rows {
+    pub(crate) fn rows(&self, total: u64) -> Rows {
         Rows {
             total,
             count: self.count,
@@ -72,14 +72,14 @@ impl List {
     }
 
     /// The rows in sight, and the room for those that are not. Call it last.
-    pub fn scrolled(&self, shown: Html) -> Html {
+    pub(crate) fn scrolled(&self, shown: Html) -> Html {
         html! {
             <div class="rows-whole" ref={self.whole.clone()}><div class="rows-shown">{ shown }</div></div>
         }
     }
 
     /// What the reader scrolls to.
-    pub fn onscroll(&self, total: u64) -> Callback<Event> {
+    pub(crate) fn onscroll(&self, total: u64) -> Callback<Event> {
         let rows = self.rows(total);
         let (first, set_to) = (self.first.clone(), Rc::clone(&self.set_to));
         Callback::from(move |event: Event| {
@@ -119,7 +119,7 @@ impl List {
 /// Keeps the scroll bar with the rows in sight. The second half of [`use_list`], for
 /// when the rows are known.
 #[hook]
-pub fn use_settled(list: &List, total: u64, first: u64) {
+pub(crate) fn use_settled(list: &List, total: u64, first: u64) {
     let again = List {
         place: list.place.clone(),
         whole: list.whole.clone(),

@@ -11,14 +11,14 @@ use raftworks_view::words;
 
 /// Properties of [`SettingsForm`].
 #[derive(Properties, PartialEq)]
-pub struct SettingsProps {
+pub(crate) struct SettingsProps {
     /// The player.
     pub player: Player,
 }
 
 /// All options.
 #[component]
-pub fn SettingsForm(props: &SettingsProps) -> Html {
+pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
     let view = use_view(&props.player, Pace::Calm, (), |(), run, _| {
         (options(run.world()), timer_warning(run.world()))
     });
@@ -51,7 +51,7 @@ pub fn SettingsForm(props: &SettingsProps) -> Html {
 }
 
 /// Whether what is switched happens now, or from the start beside this run.
-pub fn when(beside: &UseStateHandle<bool>) -> Html {
+pub(crate) fn when(beside: &UseStateHandle<bool>) -> Html {
     let words = words::controls();
     html! {
         <div class="when">

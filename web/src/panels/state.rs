@@ -14,7 +14,7 @@ use raftworks_view::words;
 
 /// The values on all servers.
 #[component]
-pub fn State(props: &SelectingProps) -> Html {
+pub(crate) fn State(props: &SelectingProps) -> Html {
     let view = use_view(&props.player, Pace::Calm, (), |(), run, _| state(run));
     let words = words::panels();
     let more = [

@@ -17,7 +17,7 @@ const SHOWN: &str = "[data-part=trace-outcome], [data-part=traces] > [data-part=
 
 /// Properties of [`Traces`].
 #[derive(Properties, PartialEq)]
-pub struct TracesProps {
+pub(crate) struct TracesProps {
     /// The player.
     pub player: Player,
     /// The work, which outlives the dialog.
@@ -28,7 +28,7 @@ pub struct TracesProps {
 
 /// The dialog.
 #[component]
-pub fn Traces(props: &TracesProps) -> Html {
+pub(crate) fn Traces(props: &TracesProps) -> Html {
     use_words(&props.player);
     let update = use_force_update();
     use_effect_with(props.tracing.clone(), move |tracing| {
@@ -205,7 +205,7 @@ fn claim(judgement: &Judgement, go: &Callback<u64>) -> Html {
                 html! {
                     <li key={place}>
                         <button type="button" class="moment" data-line={line.to_string()} {onclick}>{ words.line.with([&line]) }</button>
-                        { " " }{ words::sight(&breach.detail) }
+                        { " " }{ words::evidence(&breach.detail) }
                     </li>
                 }
             });

@@ -24,7 +24,7 @@ const CHUNK_BYTES: u64 = 1 << 18;
 
 /// The work with traces; clones are the same one.
 #[derive(Clone)]
-pub struct Tracing(Rc<Inner>);
+pub(crate) struct Tracing(Rc<Inner>);
 
 struct Inner {
     player: Player,
@@ -38,7 +38,7 @@ struct Inner {
 
 /// How it stands.
 #[derive(Clone, PartialEq, Debug)]
-pub enum State {
+pub(crate) enum State {
     /// Nothing was opened.
     Nothing,
     /// So many percent of a trace were read, and so many lines.
@@ -59,7 +59,7 @@ pub enum State {
 
 /// What came of a trace of ours.
 #[derive(PartialEq, Debug)]
-pub struct Own {
+pub(crate) struct Own {
     /// What came of replaying it.
     pub replay: Replay,
     /// What became of each claim.
@@ -67,11 +67,11 @@ pub struct Own {
     /// What the trace says itself, when the run differs.
     pub trace: Option<Rc<Trace>>,
     /// The events that it is about, as the player knows them.
-    story: u64,
+    generation: u64,
 }
 
 /// Where a trace comes from.
-pub enum Source {
+pub(crate) enum Source {
     /// A file.
     File(File),
     /// A text that was pasted.
@@ -79,7 +79,7 @@ pub enum Source {
 }
 
 /// What a reader wants. It is begun by the dialog of traces, which is fetched by then.
-pub enum Wish {
+pub(crate) enum Wish {
     /// Read this trace. One of ours is played then.
     Read(Source),
     /// Save the run that is played, with everything that was simulated.
@@ -113,7 +113,7 @@ impl PartialEq for Tracing {
 
 impl Tracing {
     /// For this player.
-    pub fn new(player: Player) -> Tracing {
+    pub(crate) fn new(player: Player) -> Tracing {
         Tracing(Rc::new(Inner {
             player,
             turn: Cell::new(0),
@@ -124,36 +124,36 @@ impl Tracing {
     }
 
     /// How it stands. What came of a run that is not played any more is of no use.
-    pub fn state(&self) -> State {
+    pub(crate) fn state(&self) -> State {
         match &*self.0.state.borrow() {
-            State::Own(own) if own.story != self.0.player.story() => State::Nothing,
+            State::Own(own) if own.generation != self.0.player.generation() => State::Nothing,
             state => state.clone(),
         }
     }
 
     /// Tells somebody of what changes, or nobody again.
-    pub fn show(&self, shown: Option<Callback<()>>) {
+    pub(crate) fn show(&self, shown: Option<Callback<()>>) {
         *self.0.shown.borrow_mut() = shown;
     }
 
     /// Stops what is being done.
-    pub fn cancel(&self) {
+    pub(crate) fn cancel(&self) {
         self.begin(State::Stopped);
     }
 
     /// Lets go of what was opened.
-    pub fn close(&self) {
+    pub(crate) fn close(&self) {
         self.begin(State::Nothing);
     }
 
     /// Wants something of the dialog.
-    pub fn wish(&self, wish: Wish) {
+    pub(crate) fn wish(&self, wish: Wish) {
         *self.0.wish.borrow_mut() = Some(wish);
         self.tell();
     }
 
     /// Begins what is wanted, if anything is.
-    pub fn fulfil(&self) {
+    pub(crate) fn fulfil(&self) {
         let wish = self.0.wish.take();
         match wish {
             Some(Wish::Read(source)) => self.read(source),
@@ -199,7 +199,7 @@ impl Tracing {
                     replay: own.replay,
                     judgements: own.judgements,
                     trace: own.trace,
-                    story: self.0.player.story(),
+                    generation: self.0.player.generation(),
                 }))
             }
         };

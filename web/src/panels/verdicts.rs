@@ -11,7 +11,7 @@ use raftworks_view::words;
 
 /// Properties of [`Verdicts`].
 #[derive(Properties, PartialEq)]
-pub struct VerdictsProps {
+pub(crate) struct VerdictsProps {
     /// The player.
     pub player: Player,
     /// The comparison with the specification, which outlives the dialog.
@@ -20,7 +20,7 @@ pub struct VerdictsProps {
 
 /// All verdicts.
 #[component]
-pub fn Verdicts(props: &VerdictsProps) -> Html {
+pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     let view = use_view(&props.player, Pace::Calm, (), |(), run, _| {
         (linear(run.world()), exercised(run.world()))
     });
@@ -147,7 +147,7 @@ fn Refinement(props: &RefinementProps) -> Html {
 fn coverage(group: &Exercised) -> Html {
     let (seen, missing) = (group.seen.len(), group.missing.len());
     html! {
-        <details key={group.group} class="hands coverage" data-coverage={group.group}>
+        <details key={group.group} class="coverage" data-coverage={group.group}>
             <summary>{ words::exercised(group.group, seen, seen + missing) }</summary>
             <meter min="0" max={(seen + missing).to_string()} value={seen.to_string()}></meter>
             <ul class="chips" lang="en">{ for group.seen.iter().map(|(name, count)| html! {

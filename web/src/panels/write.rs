@@ -11,38 +11,38 @@ use crate::ui::Ui;
 
 /// What a client can ask for.
 #[derive(Clone, Copy, PartialEq)]
-enum Asks {
+enum RequestKind {
     Write,
     Read(ReadMode),
     CompareAndSet,
 }
 
 /// All of it.
-const ALL: [Asks; 6] = [
-    Asks::Write,
-    Asks::Read(ReadMode::Index),
-    Asks::Read(ReadMode::Lease),
-    Asks::Read(ReadMode::Stale),
-    Asks::Read(ReadMode::Log),
-    Asks::CompareAndSet,
+const ALL: [RequestKind; 6] = [
+    RequestKind::Write,
+    RequestKind::Read(ReadMode::Index),
+    RequestKind::Read(ReadMode::Lease),
+    RequestKind::Read(ReadMode::Stale),
+    RequestKind::Read(ReadMode::Log),
+    RequestKind::CompareAndSet,
 ];
 
-fn label(asks: Asks) -> &'static str {
+fn label(asks: RequestKind) -> &'static str {
     let words = words::page();
     match asks {
-        Asks::Write => words.ask_write,
-        Asks::Read(ReadMode::Index) => words.ask_read,
-        Asks::Read(ReadMode::Lease) => words.ask_read_lease,
-        Asks::Read(ReadMode::Stale) => words.ask_read_stale,
-        Asks::Read(ReadMode::Log) => words.ask_read_log,
-        Asks::CompareAndSet => words.ask_compare_and_set,
+        RequestKind::Write => words.ask_write,
+        RequestKind::Read(ReadMode::Index) => words.ask_read,
+        RequestKind::Read(ReadMode::Lease) => words.ask_read_lease,
+        RequestKind::Read(ReadMode::Stale) => words.ask_read_stale,
+        RequestKind::Read(ReadMode::Log) => words.ask_read_log,
+        RequestKind::CompareAndSet => words.ask_compare_and_set,
     }
 }
 
 /// The form, where a client or a server is looked at.
 #[component]
 pub(crate) fn Write(ui: &Ui) -> Html {
-    let asks = use_state_eq(|| Asks::Write);
+    let asks = use_state_eq(|| RequestKind::Write);
     let fields = [(); 3].map(|()| NodeRef::default());
     let fields = use_memo((), |()| fields);
     let [key, expected, value] = &*fields;
@@ -56,7 +56,7 @@ pub(crate) fn Write(ui: &Ui) -> Html {
         Callback::from(move |event: Event| {
             let select = event.target_dyn_into::<HtmlSelectElement>();
             let place = select.map_or(0, |select| select.selected_index() as usize);
-            asks.set(ALL.get(place).copied().unwrap_or(Asks::Write));
+            asks.set(ALL.get(place).copied().unwrap_or(RequestKind::Write));
         })
     };
     let onsubmit = {
@@ -69,7 +69,10 @@ pub(crate) fn Write(ui: &Ui) -> Html {
         })
     };
     let words = words::page();
-    let (reads, compares) = (matches!(*asks, Asks::Read(_)), *asks == Asks::CompareAndSet);
+    let (reads, compares) = (
+        matches!(*asks, RequestKind::Read(_)),
+        *asks == RequestKind::CompareAndSet,
+    );
     let button = to.map_or(words.send.to_owned(), |id| words.to_server.with([&id]));
     html! {
         <form class="write" data-part="write" {onsubmit}>
@@ -96,18 +99,18 @@ fn typed(field: &NodeRef) -> String {
     if value.is_empty() { usual } else { value }
 }
 
-fn action(asks: Asks, fields: &[NodeRef; 3], to: Option<ServerId>) -> Option<Action> {
+fn action(asks: RequestKind, fields: &[NodeRef; 3], to: Option<ServerId>) -> Option<Action> {
     let [key, expected, value] = fields;
     let to = to.map(Selector::Server);
     let key = Some(typed(key)).filter(|key| !key.is_empty())?;
     Some(match asks {
-        Asks::Write => Action::Write {
+        RequestKind::Write => Action::Write {
             key,
             value: typed(value),
             to,
         },
-        Asks::Read(mode) => Action::Read { key, mode, to },
-        Asks::CompareAndSet => Action::CompareAndSet {
+        RequestKind::Read(mode) => Action::Read { key, mode, to },
+        RequestKind::CompareAndSet => Action::CompareAndSet {
             key,
             expected: expected
                 .cast::<HtmlInputElement>()

@@ -10,7 +10,7 @@ use super::Player;
 use raftworks_view::controls::SetupChange;
 use raftworks_view::link::{Link, Source};
 use raftworks_view::scenarios::ScenarioFile;
-use raftworks_view::tree::{Branch, Kept, Tree};
+use raftworks_view::tree::{Branch, SavedRun, Tree};
 use raftworks_view::verdicts::{Recovery, RecoveryEnd, recovery};
 
 /// The most characters of a branch's name.
@@ -19,7 +19,7 @@ const MOST_NAME: usize = 40;
 /// Branches.
 impl Player {
     /// Looks at the tree of branches.
-    pub fn with_tree<T>(&self, look: impl FnOnce(&Tree<Kept>) -> T) -> T {
+    pub fn with_tree<T>(&self, look: impl FnOnce(&Tree<SavedRun>) -> T) -> T {
         look(&self.0.tree.borrow())
     }
 
@@ -29,14 +29,14 @@ impl Player {
         if run.moment() >= run.frontier() {
             return;
         }
-        let (moment, kept) = (run.moment(), self.kept(&run));
+        let (moment, stored) = (run.moment(), self.stored(&run));
         drop(run);
-        self.begin_story();
-        self.0.tree.borrow_mut().fork(shorten(name), moment, kept);
+        self.next_generation();
+        self.0.tree.borrow_mut().fork(shorten(name), moment, stored);
     }
 
-    fn kept(&self, run: &Run) -> Kept {
-        Kept {
+    fn stored(&self, run: &Run) -> SavedRun {
+        SavedRun {
             run: run.fork(),
             source: self.0.source.borrow().clone(),
         }
@@ -44,13 +44,13 @@ impl Player {
 
     /// All branches as text, for when the page is loaded anew; nothing where there is only one.
     pub fn save_branches(&self) -> Option<String> {
-        let played = self.kept(&self.0.run.borrow());
+        let played = self.stored(&self.0.run.borrow());
         self.with_tree(|tree| (tree.branches().len() > 1).then(|| tree.save(&played)))
     }
 
     /// Has the branches again that were saved, where one of them is played.
     pub fn restore_branches(&self, saved: &str) {
-        let played = self.kept(&self.0.run.borrow());
+        let played = self.stored(&self.0.run.borrow());
         if let Some(tree) = Tree::read(saved, &played) {
             *self.0.tree.borrow_mut() = tree;
             self.touch();
@@ -65,11 +65,11 @@ impl Player {
             |source: &Source, run: &Run| is_of(source, run) && run.actions() == link.actions;
         let is_played = || self.with(|run, _| is_whole(&self.0.source.borrow(), run));
         let other = self.with_tree(|tree| {
-            let kept = |branch: &&Branch<Kept>| {
-                let kept = branch.kept.as_ref();
-                kept.is_some_and(|kept| is_whole(&kept.source, &kept.run))
+            let stored = |branch: &&Branch<SavedRun>| {
+                let stored = branch.stored.as_ref();
+                stored.is_some_and(|stored| is_whole(&stored.source, &stored.run))
             };
-            tree.branches().iter().find(kept).map(|branch| branch.id)
+            tree.branches().iter().find(stored).map(|branch| branch.id)
         });
         if let Some(id) = other.filter(|_| !is_played()) {
             self.switch_branch(id);
@@ -80,10 +80,10 @@ impl Player {
     /// Plays another branch, at the same time.
     pub fn switch_branch(&self, id: u32) {
         let now = self.head().time_us;
-        let playing = self.kept(&self.0.run.borrow());
+        let playing = self.stored(&self.0.run.borrow());
         let taken = self.0.tree.borrow_mut().switch(id, playing);
         if let Ok(taken) = taken {
-            self.begin_story();
+            self.next_generation();
             *self.0.run.borrow_mut() = taken.run;
             *self.0.source.borrow_mut() = taken.source;
             self.seek_time(now);
@@ -128,10 +128,10 @@ impl Player {
             varied.act(action.time, action.action.clone());
         }
         varied.seek_time(Time(now));
-        let kept = self.kept(&run);
+        let stored = self.stored(&run);
         drop(run);
-        self.0.tree.borrow_mut().fork(name, 0, kept);
-        self.begin_story();
+        self.0.tree.borrow_mut().fork(name, 0, stored);
+        self.next_generation();
         *self.0.run.borrow_mut() = varied;
         *self.0.source.borrow_mut() = source;
         self.seek_time(now);
@@ -154,11 +154,11 @@ impl Player {
     pub fn leave_branch(&self) {
         let before = self.with_tree(|tree| Some((tree.current(), tree.get(tree.current())?.fork?)));
         let Some((left, fork)) = before else { return };
-        let playing = self.kept(&self.0.run.borrow());
+        let playing = self.stored(&self.0.run.borrow());
         let taken = self.0.tree.borrow_mut().switch(fork.of, playing);
         if let Ok(taken) = taken {
             self.0.tree.borrow_mut().remove(left);
-            self.begin_story();
+            self.next_generation();
             *self.0.run.borrow_mut() = taken.run;
             *self.0.source.borrow_mut() = taken.source;
             self.0.reading.forget();
@@ -179,12 +179,12 @@ impl Player {
 
     fn play_source_apart(&self, scenario: Scenario, source: Source, name: &str) {
         let seed = scenario.seed;
-        let kept = self.kept(&self.0.run.borrow());
+        let stored = self.stored(&self.0.run.borrow());
         self.0
             .tree
             .borrow_mut()
-            .fork(shorten(name.to_owned()), 0, kept);
-        self.begin_story();
+            .fork(shorten(name.to_owned()), 0, stored);
+        self.next_generation();
         *self.0.source.borrow_mut() = source;
         *self.0.run.borrow_mut() = Run::new(Arc::new(scenario), seed).with_outline();
         self.0.questions.forget();
@@ -198,11 +198,11 @@ impl Player {
     pub fn settle(&self) -> Recovery {
         let at = Time(self.head().time_us);
         let run = self.0.run.borrow();
-        let (found, moment, kept) = (recovery(run.world(), at), run.moment(), self.kept(&run));
+        let (found, moment, stored) = (recovery(run.world(), at), run.moment(), self.stored(&run));
         drop(run);
         if found.end != RecoveryEnd::NoCore {
             let name = raftworks_view::words::branches().healed.to_owned();
-            self.0.tree.borrow_mut().fork(name, moment, kept);
+            self.0.tree.borrow_mut().fork(name, moment, stored);
             self.act_here(Action::Settle);
         }
         found
@@ -232,7 +232,7 @@ impl Player {
         if let Some(action) = taken {
             self.0.undone.borrow_mut().push(action);
             self.0.undone.borrow_mut().extend(with_it);
-            self.begin_story();
+            self.next_generation();
             self.pause();
             self.follow_run();
             self.read_anew();
@@ -244,7 +244,7 @@ impl Player {
         let Some(action) = self.0.undone.borrow_mut().pop() else {
             return;
         };
-        self.begin_story();
+        self.next_generation();
         let mut run = self.0.run.borrow_mut();
         run.seek(action.number);
         let took_over = action.action == Action::TakeOver;
@@ -261,10 +261,11 @@ impl Player {
     /// A player of another branch that has no frames of its own: it goes where
     /// it is told to go. Nothing for a branch that does not exist.
     pub fn mirror(&self, id: u32) -> Option<Player> {
-        let kept = self.with_tree(|tree| tree.get(id).and_then(|branch| branch.kept.clone()))?;
+        let stored =
+            self.with_tree(|tree| tree.get(id).and_then(|branch| branch.stored.clone()))?;
         let mirror = Player::new();
-        *mirror.0.run.borrow_mut() = kept.run;
-        *mirror.0.source.borrow_mut() = kept.source;
+        *mirror.0.run.borrow_mut() = stored.run;
+        *mirror.0.source.borrow_mut() = stored.source;
         Some(mirror)
     }
 

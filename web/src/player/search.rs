@@ -32,7 +32,7 @@ pub(super) struct Search {
     error: RefCell<Option<QueryError>>,
     scan: RefCell<Option<Scan>>,
     /// Which events the scan is about.
-    story: Cell<u64>,
+    generation: Cell<u64>,
     shown: Cell<bool>,
     stopped: Cell<bool>,
     wish: Cell<Option<Wish>>,
@@ -153,7 +153,7 @@ impl Player {
         let wanted = search.shown.get() || search.wish.get().is_some();
         let behind = search.scan.borrow().as_ref().is_some_and(|scan| {
             let frontier = self.0.run.borrow().frontier();
-            scan.judged() < frontier || search.story.get() != self.0.story.get()
+            scan.judged() < frontier || search.generation.get() != self.0.generation.get()
         });
         let due = behind || search.wish.get().is_some();
         if wanted && due && self.0.started.get() && !search.stopped.get() {
@@ -176,7 +176,7 @@ impl Player {
             drop(scan);
             return self.touch();
         };
-        if search.story.replace(self.0.story.get()) != self.0.story.get() {
+        if search.generation.replace(self.0.generation.get()) != self.0.generation.get() {
             scan_now.start_over();
         }
         let complete = scan_now.advance(&self.0.run.borrow(), SLICE);
@@ -307,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn another_story_is_searched_anew_and_an_error_finds_nothing() {
+    fn another_generation_is_searched_anew_and_an_error_finds_nothing() {
         let player = player();
         player.set_search("kind:fault");
         finish(&player);

@@ -133,7 +133,7 @@ impl Player {
     fn open(&self, source: Source, run: Run) {
         debug_assert!(run.outline().is_some(), "views draw the outline");
         let now = run.world().now();
-        self.begin_story();
+        self.next_generation();
         *self.0.run.borrow_mut() = run;
         *self.0.tree.borrow_mut() = Tree::new("");
         self.0.undone.borrow_mut().clear();

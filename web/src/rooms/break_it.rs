@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use raftworks_sim::scenario::Order;
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
-use raftworks_view::broken::{Broken, broken, harm_without};
+use raftworks_view::broken::{Broken, broken, failure_without};
 use raftworks_view::command::Command;
 use raftworks_view::job::{self, News};
 use raftworks_view::rules::{example, rules};
@@ -31,12 +31,12 @@ const SECONDS: f64 = 6.0;
 struct BreakItProps {
     ui: Ui,
     /// What went wrong, while time stands still.
-    story: Option<Rc<Broken>>,
+    account: Option<Rc<Broken>>,
 }
 
 /// The room.
-pub(crate) fn room(ui: &Ui, story: Option<Rc<Broken>>) -> Html {
-    html! { <BreakIt ui={ui.clone()} {story} /> }
+pub(crate) fn room(ui: &Ui, account: Option<Rc<Broken>>) -> Html {
+    html! { <BreakIt ui={ui.clone()} {account} /> }
 }
 
 /// The rules, or what comes of it that one is missing.
@@ -44,12 +44,15 @@ pub(crate) fn room(ui: &Ui, story: Option<Rc<Broken>>) -> Html {
 fn BreakIt(props: &BreakItProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
     let view = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
-        (run.world().rules_off().first().copied(), player.story())
+        (
+            run.world().rules_off().first().copied(),
+            player.generation(),
+        )
     });
     let (missing, playing) = *view;
     // Which rule was put back, and in which story: in any other it means nothing.
     let put_back = use_state(|| None::<(Rule, u64)>);
-    let holds = put_back.filter(|(_, story)| *story == playing);
+    let holds = put_back.filter(|(_, account)| *account == playing);
     let take = ui.run.reform(Command::TakeAway);
     match (missing, holds) {
         (None, None) => html! { <Rules ui={ui.clone()} {take} /> },
@@ -66,9 +69,10 @@ fn BreakIt(props: &BreakItProps) -> Html {
             html! { <Words ui={ui.clone()} instead={with_it(rule, again, all)} /> }
         }
         (Some(rule), _) => {
-            let (story, player) = (props.story.clone(), player.clone());
-            let put_back = Callback::from(move |rule| put_back.set(Some((rule, player.story()))));
-            html! { <Missing key={rule.name()} ui={ui.clone()} {rule} {story} {put_back} /> }
+            let (account, player) = (props.account.clone(), player.clone());
+            let put_back =
+                Callback::from(move |rule| put_back.set(Some((rule, player.generation()))));
+            html! { <Missing key={rule.name()} ui={ui.clone()} {rule} {account} {put_back} /> }
         }
     }
 }
@@ -126,8 +130,8 @@ fn before(player: &Player) -> Option<u32> {
         let mut branch = tree.get(tree.current())?;
         loop {
             branch = tree.get(branch.fork?.of)?;
-            let kept = branch.kept.as_ref()?;
-            if kept.run.world().rules_off().is_empty() {
+            let stored = branch.stored.as_ref()?;
+            if stored.run.world().rules_off().is_empty() {
                 return Some(branch.id);
             }
         }
@@ -142,10 +146,10 @@ fn play(player: &Player, text: &str, rule: Rule) {
     };
     let mut run = Run::new(Arc::new(scenario.clone()), scenario.seed).with_outline();
     run.seek_time(scenario.until);
-    let story = broken(&run);
-    let last = story.as_ref().and_then(|story| story.steps.last());
+    let account = broken(&run);
+    let last = account.as_ref().and_then(|account| account.steps.last());
     let (event, time_us) = last.map_or((0, scenario.until.0), |step| (step.event, step.time_us));
-    if harm_without(rule).is_some() {
+    if failure_without(rule).is_some() {
         // What comes after the harm would only take room on the bar of time.
         scenario.until = Time(time_us / 1_000 * 6 / 5 * 1_000 + 1_000);
         scenario.expectations.clear();
@@ -233,7 +237,7 @@ fn Rules(props: &RulesProps) -> Html {
 struct MissingProps {
     ui: Ui,
     rule: Rule,
-    story: Option<Rc<Broken>>,
+    account: Option<Rc<Broken>>,
     /// The rule was put back, and the same plays with it.
     put_back: Callback<Rule>,
 }
@@ -346,8 +350,8 @@ fn Missing(props: &MissingProps) -> Html {
             update.force_update();
         })
     };
-    let sentence = match &props.story {
-        Some(story) => tell_failure(player, story),
+    let sentence = match &props.account {
+        Some(account) => tell_failure(player, account),
         None => html! {
             <div class="sentence"><h1 class="say">{ title }</h1><p class="more">{ &about[1] }</p></div>
         },
@@ -364,7 +368,8 @@ fn Missing(props: &MissingProps) -> Html {
             }
         }
     };
-    let may_look = !matches!(&*state, Some(Search::Works { .. })) && harm_without(rule).is_some();
+    let may_look =
+        !matches!(&*state, Some(Search::Works { .. })) && failure_without(rule).is_some();
     let instead = html! {
         <>
             { sentence }

@@ -142,8 +142,8 @@ fn Marks(props: &MarksProps) -> Html {
         });
         let transform = format!("translate({:.1} {:.1})", mark.at.x, mark.at.y);
         html! {
-            <g key={mark.run.to_string()} class="mark" role="button" tabindex="0" aria-label={mark.says.clone()} data-run={mark.run.to_string()} {transform} {onclick} {onkeydown}>
-                <title>{ mark.says }</title><circle class="around" r="22" /><circle r="11" /><path d="M-3 -5.5 6 0 -3 5.5Z" />
+            <g key={mark.run.to_string()} class="mark" role="button" tabindex="0" aria-label={mark.summary.clone()} data-run={mark.run.to_string()} {transform} {onclick} {onkeydown}>
+                <title>{ mark.summary }</title><circle class="around" r="22" /><circle r="11" /><path d="M-3 -5.5 6 0 -3 5.5Z" />
             </g>
         }
     };

@@ -39,7 +39,7 @@ pub fn Explore(ui: &Ui) -> Html {
     }
     let body = match lazy {
         Some(lazy) => (lazy.panel)(ui),
-        None => html! { <p class="quiet" role="status">{ words::page().later }</p> },
+        None => html! { <p class="quiet" role="status">{ words::page().loading }</p> },
     };
     html! {
         <section ref={column} class="facts" data-panel={page.panel.key()}>

@@ -20,7 +20,7 @@ use crate::ui::{Ui, use_view};
 #[derive(Clone, Default)]
 pub(crate) struct Failure {
     /// What went wrong, while time stands still.
-    pub(crate) story: Option<Rc<Broken>>,
+    pub(crate) account: Option<Rc<Broken>>,
     /// The servers and messages that are marked in the picture.
     pub(crate) marked: Option<Rc<Looks>>,
     /// The steps on the bar of time.
@@ -32,13 +32,13 @@ pub(crate) struct Failure {
 impl Failure {
     /// Whether the words are about it: in *Break it* always, elsewhere at its steps.
     pub(crate) fn is_told(&self, room: Room) -> bool {
-        self.story.is_some() && (self.is_step || room == Room::BreakIt)
+        self.account.is_some() && (self.is_step || room == Room::BreakIt)
     }
 
     /// The words in place of the sentence, at the moments that they are about.
     pub(crate) fn instead(&self, player: &Player, lazy: Option<Lazy>) -> Option<Html> {
-        let story = self.story.as_ref().filter(|_| self.is_step)?;
-        Some((lazy?.tell_failure)(player, story))
+        let account = self.account.as_ref().filter(|_| self.is_step)?;
+        Some((lazy?.tell_failure)(player, account))
     }
 }
 
@@ -46,20 +46,20 @@ impl Failure {
 #[derive(Default)]
 struct Known {
     about: Option<(u64, usize, bool, Language)>,
-    story: Option<Rc<Broken>>,
+    account: Option<Rc<Broken>>,
 }
 
 impl Known {
     /// Looks at the run again only when something new has failed, or its scenario is over.
-    fn story(&mut self, player: &Player, run: &Run, tell: fn(&Run) -> Option<Broken>) {
+    fn update(&mut self, player: &Player, run: &Run, tell: fn(&Run) -> Option<Broken>) {
         let latest = run.latest();
         let failed = latest.violations().len();
         let is_over = !latest.modified().is_empty() && latest.now() >= run.scenario().until;
-        let about = (player.story(), failed, is_over, words::language());
+        let about = (player.generation(), failed, is_over, words::language());
         if self.about != Some(about) {
             self.about = Some(about);
             let may_be = failed > 0 || is_over;
-            self.story = may_be.then(|| tell(run)).flatten().map(Rc::new);
+            self.account = may_be.then(|| tell(run)).flatten().map(Rc::new);
         }
     }
 }
@@ -76,15 +76,15 @@ pub(crate) fn use_failure(ui: &Ui, lazy: Option<Lazy>) -> Failure {
         key,
         |(player, lazy, known), run, head| {
             let tell = lazy.as_ref()?.broken;
-            known.borrow_mut().story(player, run, tell);
-            let story = known.borrow().story.clone()?;
-            (run.frontier() > story.harm()).then_some((story, run.moment(), head.playing))
+            known.borrow_mut().update(player, run, tell);
+            let account = known.borrow().account.clone()?;
+            (run.frontier() > account.failed_at()).then_some((account, run.moment(), head.playing))
         },
     );
     let failure = view
         .as_ref()
         .as_ref()
-        .map(|(story, ..)| (player.story(), story.harm()));
+        .map(|(account, ..)| (player.generation(), account.failed_at()));
     {
         let player = player.clone();
         use_effect_with(failure, move |failure| {
@@ -94,31 +94,31 @@ pub(crate) fn use_failure(ui: &Ui, lazy: Option<Lazy>) -> Failure {
             }
         });
     }
-    let Some((story, moment, _)) = view.as_ref().as_ref().filter(|(.., playing)| !playing) else {
+    let Some((account, moment, _)) = view.as_ref().as_ref().filter(|(.., playing)| !playing) else {
         return Failure::default();
     };
     if ui.page.room == Room::Learn {
         return Failure::default();
     }
-    let steps = story.steps.iter().map(|step| Step {
+    let steps = account.steps.iter().map(|step| Step {
         time_us: step.time_us,
         guilty: step.says_no.is_some(),
     });
     let looks = || Looks {
-        wrong: story.wrong.clone(),
-        arrows: story.arrows.clone(),
+        wrong: account.wrong.clone(),
+        arrows: account.arrows.clone(),
         ..Looks::default()
     };
     Failure {
-        marked: (*moment > story.harm()).then(|| Rc::new(looks())),
+        marked: (*moment > account.failed_at()).then(|| Rc::new(looks())),
         steps: Rc::new(steps.collect()),
-        is_step: story.steps.iter().any(|step| step.event + 1 == *moment),
-        story: Some(Rc::clone(story)),
+        is_step: account.steps.iter().any(|step| step.event + 1 == *moment),
+        account: Some(Rc::clone(account)),
     }
 }
 
 /// What went wrong, and the steps that led there: each leads to its moment.
-pub(crate) fn tell_failure(player: &Player, story: &Broken) -> Html {
+pub(crate) fn tell_failure(player: &Player, account: &Broken) -> Html {
     let step = |(place, step): (usize, &raftworks_view::broken::StepView)| {
         let (player, event) = (player.clone(), step.event);
         let onclick = Callback::from(move |_: MouseEvent| {
@@ -137,10 +137,10 @@ pub(crate) fn tell_failure(player: &Player, story: &Broken) -> Html {
     html! {
         <div class="sentence broken" data-part="broken">
             <div aria-live="assertive">
-                <h1 class="say">{ &story.headline }</h1>
-                <p class="more">{ &story.more }</p>
+                <h1 class="say">{ &account.headline }</h1>
+                <p class="more">{ &account.more }</p>
             </div>
-            <ol class="came-to-this">{ for story.steps.iter().enumerate().map(step) }</ol>
+            <ol class="came-to-this">{ for account.steps.iter().enumerate().map(step) }</ol>
         </div>
     }
 }

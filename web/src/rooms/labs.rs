@@ -28,7 +28,7 @@ const FIRST: usize = 2;
 /// Among clusters up to this size the reader guesses the worst.
 const GUESSED: u64 = 5;
 /// What is kept when they did, so that it is not asked again.
-const KEPT: &str = "guessed";
+const HAS_GUESSED: &str = "guessed";
 
 /// The room.
 pub(crate) fn room(ui: &Ui, lab: Rc<LabView>) -> Html {
@@ -184,7 +184,7 @@ struct OutagesProps {
 #[component]
 fn Outages(props: &OutagesProps) -> Html {
     let (chosen, words) = (use_state(|| FIRST), words::labs());
-    let asks = use_state(|| browser::kept(KEPT).is_none());
+    let asks = use_state(|| browser::load(HAS_GUESSED).is_none());
     let answered = use_state(|| false);
     let onchange = {
         let chosen = chosen.clone();
@@ -204,7 +204,7 @@ fn Outages(props: &OutagesProps) -> Html {
     let guess = {
         let (asks, answered) = (asks.setter(), answered.setter());
         Callback::from(move |_: MouseEvent| {
-            browser::keep(KEPT, "1");
+            browser::store(HAS_GUESSED, "1");
             asks.set(false);
             answered.set(true);
         })
@@ -235,8 +235,8 @@ fn Outages(props: &OutagesProps) -> Html {
             if *answered {
                 <p class="more" role="status">{ words.guessed }</p>
             }
-            if let Some((says, offer)) = advice.as_ref().as_ref().filter(|_| props.is_real && !*asks) {
-                <p class="more" data-part="advice">{ says }</p>
+            if let Some((labels, offer)) = advice.as_ref().as_ref().filter(|_| props.is_real && !*asks) {
+                <p class="more" data-part="advice">{ labels }</p>
                 { button(&props.ui, offer, "pill", false) }
             }
         </section>

@@ -59,7 +59,7 @@ pub(crate) struct Lazy {
     /// A laboratory that has a picture of its own.
     pub(crate) laboratory: fn(&Ui) -> Html,
     /// What the reader asks in a laboratory, for a link.
-    pub(crate) asks: fn(&Page) -> String,
+    pub(crate) lab_query: fn(&Page) -> String,
     /// Does a job, and tells how it stands.
     pub(crate) work: fn(order: &str, tell: &Tell<'_>),
     /// Saves the picture.
@@ -100,7 +100,7 @@ fn all() -> Lazy {
             Room::Threats => threats::room(ui),
             _ => elections::room(ui),
         },
-        asks: raftworks_view::link::asks,
+        lab_query: raftworks_view::link::lab_query,
         work: raftworks_view::job::work,
         save: panels::save_picture,
     }
@@ -146,7 +146,7 @@ pub(crate) fn use_lazy(ui: &Ui, wanted: bool) -> Option<Lazy> {
                 // A dialog that did not come can be opened again, and letters are keys again.
                 crate::browser::typed_ahead();
                 run.emit(Command::Page(Change::Close));
-                player.notify(|| words::page().later_missing.to_owned());
+                player.notify(|| words::page().load_failed.to_owned());
             });
             with(move |lazy| setter.set(Some(lazy)), missing);
         }

@@ -21,7 +21,7 @@ pub fn enter(player: &Player, room: Room) {
     player.set_inviting(room == Room::Learn);
     let is_chapter = player.scenario_key().and_then(chapter).is_some();
     if room == Room::Learn && !is_chapter {
-        let kept = browser::kept(CHAPTER).and_then(|key| chapter(&key));
+        let kept = browser::load(CHAPTER).and_then(|key| chapter(&key));
         let Some(file) = chapter_file(kept.unwrap_or(1)) else {
             return;
         };
@@ -47,7 +47,7 @@ pub fn open(player: &Player, key: &str) {
     player.open_scenario(key);
     player.set_inviting(chapter(key).is_some());
     if chapter(key).is_some() {
-        browser::keep(CHAPTER, key);
+        browser::store(CHAPTER, key);
     }
     begin(player);
 }
@@ -129,7 +129,7 @@ pub fn Learn(props: &LearnProps) -> Html {
     // Whoever comes back after the last sentence goes on with the next chapter.
     use_effect_with((asked.remember, asked.next), |(is_over, next)| {
         if let Some(next) = next.filter(|_| *is_over) {
-            browser::keep(CHAPTER, next);
+            browser::store(CHAPTER, next);
         }
     });
     let words = words::player();

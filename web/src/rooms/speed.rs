@@ -79,7 +79,7 @@ fn HowFast(ui: &Ui) -> Html {
         <>
             { told(ui, answer, (turn_off, is_off)) }
             <section class="facts lab" data-part="speed">
-                { asks(ui, &asked, mistake) }
+                { settings_form(ui, &asked, mistake) }
                 if !said.tried.is_empty() {
                     <ul class="tried">{ for said.tried.iter().map(|(line, came)| html! { <li><code>{ line }</code><span>{ came }</span></li> }) }</ul>
                 }
@@ -99,7 +99,7 @@ fn HowFast(ui: &Ui) -> Html {
 }
 
 /// What is measured, and with which settings.
-fn asks(ui: &Ui, asked: &Asked, mistake: Option<String>) -> Html {
+fn settings_form(ui: &Ui, asked: &Asked, mistake: Option<String>) -> Html {
     let words = words::measuring();
     let ask = ui.run.reform(|asked| Command::Page(Change::Try(asked)));
     let onchange = ask.reform({

@@ -101,7 +101,7 @@ fn Threats(ui: &Ui) -> Html {
     let seen = use_mut_ref(|| tested);
     use_effect_with((tested, outcome.is_some()), move |(tested, is_there)| {
         if *is_there && seen.replace(*tested) != *tested {
-            browser::bring_into_sight(".attacks [aria-pressed=true]");
+            browser::scroll_into_view(".attacks [aria-pressed=true]");
         }
     });
     let on_its_own = {

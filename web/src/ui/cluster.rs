@@ -175,7 +175,7 @@ fn Properties(ui: &Ui) -> Html {
 pub fn Reader(ui: &Ui) -> Html {
     let next = use_view(&ui.player, Pace::Calm, (), |(), run, _| {
         let reader = run.world().clients().first();
-        let waits = reader.and_then(|client| Some(what(&client.current()?.ask)));
+        let waits = reader.and_then(|client| Some(what(&client.current()?.invocation)));
         (next_write(run.world()), waits)
     });
     let ((key, value), waits) = &*next;

@@ -92,7 +92,7 @@ struct Surface {
 /// Another one is another picture.
 #[derive(PartialEq)]
 struct Moment {
-    story: u64,
+    generation: u64,
     event: u64,
     size: (f64, f64),
     looks: Rc<Looks>,
@@ -109,8 +109,8 @@ pub fn Picture(props: &PictureProps) -> Html {
             let frames = {
                 let (surface, player) = (Rc::clone(&surface), player.clone());
                 let calm = browser::prefers_reduced_motion();
-                let story = move || player.story();
-                Rc::new(move |run: &Run, now_us: u64| surface.show(run, now_us, story(), calm))
+                let generation = move || player.generation();
+                Rc::new(move |run: &Run, now_us: u64| surface.show(run, now_us, generation(), calm))
             };
             let subscription = player.on_frame(frames);
             let watch = surface.place.cast::<Element>().and_then(|place| {
@@ -182,13 +182,13 @@ pub fn Picture(props: &PictureProps) -> Html {
 
 impl Surface {
     /// Shows a moment: draws it when it is another one, and moves what moves.
-    fn show(&self, run: &Run, now_us: u64, story: u64, calm: bool) {
+    fn show(&self, run: &Run, now_us: u64, generation: u64, calm: bool) {
         let size = self.size.get();
         if size.0 < 2.0 {
             return;
         }
         let moment = Moment {
-            story,
+            generation,
             event: run.moment(),
             size,
             looks: Rc::clone(&self.looks.borrow()),

@@ -15,7 +15,7 @@ use raftworks_view::{self as view, words};
 /// The question of this moment, if there is one. Its text is the story's. The
 /// caption renders it along.
 #[hook]
-pub fn use_question(player: &Player) -> Html {
+pub(crate) fn use_question(player: &Player) -> Html {
     let view = use_view(player, Pace::Calm, player.clone(), |player, run, head| {
         let caption = run.world().caption()?;
         let question = caption.question.clone()?;

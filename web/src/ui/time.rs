@@ -36,7 +36,7 @@ pub fn Time(props: &TimeProps) -> Html {
     let chart = use_mut_ref(Chart::default);
     let key = (player.clone(), chart);
     let view = use_view(player, Pace::Calm, key, |(player, chart), run, _| {
-        chart.borrow_mut().follow(run, player.story())
+        chart.borrow_mut().follow(run, player.generation())
     });
     let now = use_view(player, Pace::Calm, (), |(), run, head| {
         (head.time_us, words::event_sentence_or_none(run.world()))

@@ -34,7 +34,7 @@ pub fn Transport(ui: &Ui) -> Html {
         }
     };
     html! {
-        <div class="transport" role="group" aria-label={words.hands}>
+        <div class="transport" role="group" aria-label={words.transport}>
             { button("back", words.back, Icon::Back, Move::Back) }
             <button type="button" class={classes!("play", waits.then_some("waits"))} data-does="play" aria-label={label} title={label}
                 onclick={ui.press(Command::Time(Move::Toggle))}>{ icon(sign) }</button>

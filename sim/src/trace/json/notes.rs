@@ -168,12 +168,12 @@ fn words_besides(note: &Note) -> (&'static str, String) {
             "caught-up",
             format!("finds that server {follower} has caught up after {rounds} rounds"),
         ),
-        _ => words_of_duties(note),
+        _ => words_of_maintenance(note),
     }
 }
 
 /// Transfers, snapshots and reads.
-fn words_of_duties(note: &Note) -> (&'static str, String) {
+fn words_of_maintenance(note: &Note) -> (&'static str, String) {
     match *note {
         Note::TransferStarted { target } => (
             "transfer-started",

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use crate::trace::claim::Claim;
+use crate::trace::evidence::{Evidence, Missing};
 use crate::trace::observation::{Name, Voters};
-use crate::trace::sight::{Missing, Sight};
 
 /// Something that takes a majority.
 #[derive(Clone, Debug)]
@@ -41,7 +41,7 @@ pub(super) enum Answer {
     /// A majority is known.
     Yes,
     /// There can be none.
-    No(Sight),
+    No(Evidence),
     /// It depends on what is not known.
     Unknown(Missing),
 }
@@ -80,7 +80,7 @@ impl Question {
             };
             let without = of(Part::NotDone);
             if voters.names.len() - without.len() < needed {
-                return Answer::No(self.sight(without, voters.names.len()));
+                return Answer::No(self.evidence(without, voters.names.len()));
             }
             if of(Part::Done).len() < needed {
                 is_open = true;
@@ -95,16 +95,16 @@ impl Question {
         Answer::Unknown(self.missing(unknown))
     }
 
-    fn sight(&self, without: Vec<Name>, voters: usize) -> Sight {
+    fn evidence(&self, without: Vec<Name>, voters: usize) -> Evidence {
         let server = Arc::clone(&self.server);
         match self.entry {
-            None => Sight::NotElected {
+            None => Evidence::NotElected {
                 server,
                 term: self.term,
                 without,
                 voters,
             },
-            Some((index, _)) => Sight::NotOnMajority {
+            Some((index, _)) => Evidence::NotOnMajority {
                 server,
                 index,
                 without,

@@ -134,16 +134,17 @@ impl Seen {
     /// When it is seen, and where it is then, as keyframes.
     fn frames(&self, length_ms: f64, is_seen_first: bool) -> String {
         let (mut frames, mut last) = (String::new(), -1.0);
-        let mut frame = |at_ms: f64, says: &[&str]| {
+        let mut frame = |at_ms: f64, declaration: &[&str]| {
             // No two frames are one: a jump takes a hundredth of a percent.
             last = (at_ms / length_ms * 100.0).max(last + 0.01).min(100.0);
-            let _ = write!(frames, "{}%{{{}}}", Fixed(last, 2), says.join(";"));
+            let _ = write!(frames, "{}%{{{}}}", Fixed(last, 2), declaration.join(";"));
         };
         for &(from, until) in &self.shown {
             let then = if until < length_ms { HIDDEN } else { VISIBLE };
             let way = self.way.iter();
             let way = way.filter(|(at_ms, _)| (from..=until).contains(at_ms));
-            let way: Vec<(f64, String)> = way.map(|(at_ms, at)| (*at_ms, at.says())).collect();
+            let way: Vec<(f64, String)> =
+                way.map(|(at_ms, at)| (*at_ms, at.declaration())).collect();
             let [(_, first), between @ .., (_, end)] = way.as_slice() else {
                 frame(from, &[VISIBLE]);
                 frame(until, &[then]);
@@ -189,15 +190,15 @@ impl Place {
     }
 
     /// As a declaration, after others.
-    fn says(self) -> String {
+    fn declaration(self) -> String {
         match self {
             Place::At(at, seen) => {
-                let mut says =
+                let mut declaration =
                     format!("transform:translate({}px,{}px)", tenths(at.x), tenths(at.y));
                 if seen < 1.0 {
-                    let _ = write!(says, ";opacity:{}", Fixed(seen, 2));
+                    let _ = write!(declaration, ";opacity:{}", Fixed(seen, 2));
                 }
-                says
+                declaration
             }
             Place::Ring(gone) => format!("stroke-dashoffset:{}", Fixed(gone, 3)),
         }

@@ -18,7 +18,7 @@ pub(in crate::words) const PLAYER: Player = Player {
     seed: text("Seed {0}"),
     own_scenario: "Eigenes Szenario",
     event: text("Ereignis {0}"),
-    hands: "Zeit",
+    transport: "Zeit",
     play: "Abspielen",
     pause: "Anhalten",
     back: "Zurück",

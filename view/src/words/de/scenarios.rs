@@ -10,7 +10,7 @@ use crate::words::outcomes::Outcomes;
 use crate::words::parse_errors::ParseErrors;
 use crate::words::refusals::no_members;
 use crate::words::text::text;
-use crate::words::traces::{Sights, Traces, sight_in};
+use crate::words::traces::{EvidenceWords, Traces, evidence_in};
 use crate::words::{role_name, servers, span, time, violation};
 
 /// Questions, and the editor of scenarios.
@@ -421,7 +421,7 @@ pub(in crate::words) const TRACES: Traces = Traces {
     committed: text("nennt Eintrag {0} committet"),
     applied_to: text("hat bis {0} angewendet"),
     applies: text("wendet an: {0}"),
-    seen: |sight| sight_in(&SIGHTS, sight),
+    seen: |evidence| evidence_in(&EVIDENCE, evidence),
     wrong: text("Zeile {0}: {1}"),
     too_large: text(
         "Diese Datei hat {0} MiB, die Seite liest höchstens {1}. Die Kommandozeile liest größere: raftworks import.",
@@ -459,7 +459,7 @@ pub(in crate::words) const TRACES: Traces = Traces {
     nothing: "nichts",
 };
 
-const SIGHTS: Sights = Sights {
+const EVIDENCE: EvidenceWords = EvidenceWords {
     two_leaders: text("Server {1} und Server {2} führen beide Term {0}"),
     not_elected: text("Server {0} führt Term {1} ohne die Stimmen von {2} ({3} von {4})"),
     not_on_majority: text("Server {0} committet Eintrag {1}, der auf {2} fehlt ({3} von {4})"),

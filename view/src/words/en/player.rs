@@ -18,7 +18,7 @@ pub(in crate::words) const PLAYER: Player = Player {
     seed: text("seed {0}"),
     own_scenario: "Your own scenario",
     event: text("event {0}"),
-    hands: "Time",
+    transport: "Time",
     play: "Play",
     pause: "Pause",
     back: "Back",

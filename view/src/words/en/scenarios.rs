@@ -2,7 +2,7 @@
 
 use raftworks_sim::liveness::Missing;
 use raftworks_sim::scenario::{ParseError, Seen};
-use raftworks_sim::trace::Sight;
+use raftworks_sim::trace::Evidence;
 
 use crate::words::editor::Editor;
 use crate::words::outcomes::Outcomes;
@@ -165,7 +165,7 @@ pub(in crate::words) const TRACES: Traces = Traces {
     committed: text("calls entry {0} committed"),
     applied_to: text("has applied up to {0}"),
     applies: text("applies {0}"),
-    seen: Sight::to_string,
+    seen: Evidence::to_string,
     wrong: text("Line {0}: {1}"),
     too_large: text(
         "This file has {0} MiB, and the page reads at most {1}. The command line reads larger ones: raftworks import.",

@@ -96,7 +96,7 @@ pub(super) fn found(run: &Run) -> Option<Violation> {
 
 /// The property whose failure is the harm that a rule prevents, as in its example. Nothing for
 /// a rule that only keeps a cluster going.
-pub fn harm_without(rule: Rule) -> Option<Property> {
+pub fn failure_without(rule: Rule) -> Option<Property> {
     let scenario = Arc::new(Scenario::parse(example(rule)).ok()?);
     let (seed, until) = (scenario.seed, scenario.until);
     let mut run = Run::new(scenario, seed);

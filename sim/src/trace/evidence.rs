@@ -6,7 +6,7 @@ use super::observation::Name;
 
 /// What was seen where a claim did not hold.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Sight {
+pub enum Evidence {
     /// Two leaders of one term.
     TwoLeaders {
         /// The term.
@@ -196,17 +196,17 @@ impl fmt::Display for Missing {
     }
 }
 
-impl fmt::Display for Sight {
+impl fmt::Display for Evidence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Sight::TwoLeaders {
+            Evidence::TwoLeaders {
                 term,
                 first,
                 second,
             } => {
                 write!(f, "servers {first} and {second} both lead term {term}")
             }
-            Sight::NotElected {
+            Evidence::NotElected {
                 server,
                 term,
                 without,
@@ -217,7 +217,7 @@ impl fmt::Display for Sight {
                 without.join(", "),
                 without.len()
             ),
-            Sight::NotOnMajority {
+            Evidence::NotOnMajority {
                 server,
                 index,
                 without,
@@ -228,7 +228,7 @@ impl fmt::Display for Sight {
                 without.join(", "),
                 without.len()
             ),
-            Sight::TwoVotes {
+            Evidence::TwoVotes {
                 server,
                 term,
                 first,
@@ -237,12 +237,12 @@ impl fmt::Display for Sight {
                 f,
                 "server {server} votes for {second} in term {term}, and voted for {first}"
             ),
-            Sight::OlderTerm {
+            Evidence::OlderTerm {
                 server,
                 before,
                 term,
             } => write!(f, "server {server} goes from term {before} to term {term}"),
-            Sight::LeaderRemoved {
+            Evidence::LeaderRemoved {
                 server,
                 term,
                 index,
@@ -250,7 +250,7 @@ impl fmt::Display for Sight {
                 f,
                 "server {server}, leader of term {term}, removed its entry {index}"
             ),
-            Sight::LogsDiffer {
+            Evidence::LogsDiffer {
                 server,
                 index,
                 term,
@@ -262,7 +262,7 @@ impl fmt::Display for Sight {
                  {before}, and another server after one of term {elsewhere}",
                 index.saturating_sub(1)
             ),
-            Sight::LeaderLacks {
+            Evidence::LeaderLacks {
                 server,
                 term,
                 index,
@@ -272,7 +272,7 @@ impl fmt::Display for Sight {
                 "server {server}, leader of term {term}, lacks entry {index}, which was called \
                  committed in term {in_term}"
             ),
-            Sight::CommitsDiffer {
+            Evidence::CommitsDiffer {
                 server,
                 index,
                 term,
@@ -283,7 +283,7 @@ impl fmt::Display for Sight {
                 "server {server} calls entry {index} of term {term} committed, server {other} the \
                  one of term {other_term}"
             ),
-            Sight::CommitFell {
+            Evidence::CommitFell {
                 server,
                 before,
                 commit,
@@ -291,7 +291,7 @@ impl fmt::Display for Sight {
                 f,
                 "server {server} goes back from commit index {before} to {commit}"
             ),
-            Sight::CommittedNotThere {
+            Evidence::CommittedNotThere {
                 server,
                 commit,
                 last,
@@ -299,7 +299,7 @@ impl fmt::Display for Sight {
                 f,
                 "server {server} calls entry {commit} committed, but ends at {last}"
             ),
-            Sight::AppliedNotCommitted {
+            Evidence::AppliedNotCommitted {
                 server,
                 applied,
                 commit,
@@ -307,7 +307,7 @@ impl fmt::Display for Sight {
                 f,
                 "server {server} applied entry {applied}, and calls {commit} committed"
             ),
-            Sight::AppliedFell {
+            Evidence::AppliedFell {
                 server,
                 before,
                 applied,
@@ -315,7 +315,7 @@ impl fmt::Display for Sight {
                 f,
                 "server {server} applied entry {before}, and {applied} after that"
             ),
-            Sight::AppliedDiffer {
+            Evidence::AppliedDiffer {
                 server,
                 index,
                 other,

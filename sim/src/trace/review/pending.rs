@@ -7,9 +7,9 @@ use std::sync::Arc;
 use super::Review;
 use super::majority::{Answer, Part, Question};
 use crate::trace::claim::{Claim, Untold};
+use crate::trace::evidence::Missing;
 use crate::trace::known::Known;
 use crate::trace::observation::{Name, Observation, Voters};
-use crate::trace::sight::Missing;
 
 impl Review {
     /// All of these vote, unless the trace says who does.
@@ -40,7 +40,7 @@ impl Review {
         own.into_iter().chain(changed).collect()
     }
 
-    pub(super) fn ask(&mut self, question: Question) {
+    pub(super) fn require_majority(&mut self, question: Question) {
         match question.answer(|voter| self.part_of(voter, &question)) {
             Answer::Yes => *self.looks.entry(question.claim()).or_default() += 1,
             _ => self.open.push(question),
@@ -56,7 +56,7 @@ impl Review {
             match answer {
                 Answer::Yes if self.now_us.is_none() => self.leave_untold(claim, Missing::Order),
                 Answer::Yes => *self.looks.entry(claim).or_default() += 1,
-                Answer::No(sight) => self.look(claim, false, || sight),
+                Answer::No(evidence) => self.look(claim, false, || evidence),
                 Answer::Unknown(missing) => self.leave_untold(claim, missing),
             }
         }
