@@ -144,9 +144,12 @@ impl Results {
     /// The two halves of the figure, each with its lines.
     pub fn halves(&self) -> [(&'static str, Vec<Row>); 2] {
         let (upper, lower) = self.lines.split_at(UPPER_HALF.min(self.lines.len()));
-        let [more_chance, shorter] = words::published().halves;
+        let words = words::published();
         let rows = |lines: &[(Line, Outcome)]| lines.iter().map(row).collect();
-        [(more_chance, rows(upper)), (shorter, rows(lower))]
+        [
+            (words.wider_timeouts, rows(upper)),
+            (words.shorter_timeouts, rows(lower)),
+        ]
     }
 
     /// The figure, as far as it is measured.

@@ -42,7 +42,7 @@ pub const FIELDS: [(&str, Field); 4] = [
 impl Field {
     /// What it is called.
     pub fn name(self) -> &'static str {
-        words::timeouts().fields[self as usize]
+        words::timeouts().fields.of(self)
     }
 
     fn of(self, conditions: &mut Conditions) -> &mut u64 {

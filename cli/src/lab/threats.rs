@@ -293,7 +293,7 @@ fn alarms(runs: u64, scores: &[Score], as_json: bool) -> String {
     let mut out = format!(
         "{}\n\n{}",
         words.alarmed.with([&runs]),
-        line(words.alarm_heads)
+        line([words.alarm, words.recall, words.precision, words.delay])
     );
     for score in scores {
         let (noticed, all) = (score.noticed, score.noticed + score.false_alarms);

@@ -1,6 +1,6 @@
 //! The laboratories.
 
-use raftworks_labs::experiment::{MEASURES, Measure};
+use raftworks_labs::experiment::Measure;
 use raftworks_sim::ServerId;
 
 use super::commands::Named;
@@ -138,17 +138,28 @@ pub struct Labs {
     pub save_chart: &'static str,
     pub save_table: &'static str,
     pub copy_command: &'static str,
-    /// What can be measured, in the order of the laboratory: what it is called, and what stands
+    /// What can be measured: what it is called, and what stands
     /// above a chart of how much of it stays below which value.
-    pub measures: [(&'static str, &'static str); 5],
+    pub measures: Measures,
     /// That, for each value of a setting.
     pub by: Text<2>,
     /// The names of two curves: so many stay below.
     pub of_2: &'static str,
     pub of_100: &'static str,
     /// How long: seconds, minutes, hours, days.
-    pub lengths: [Text<1>; 4],
+    pub in_seconds: Text<1>,
+    pub in_minutes: Text<1>,
+    pub in_hours: Text<1>,
+    pub in_days: Text<1>,
 }
+
+texts_of! { Measures((&'static str, &'static str)) for Measure {
+    without_leader: Measure::WithoutLeader,
+    latency: Measure::Latency,
+    throughput: Measure::Throughput,
+    elections: Measure::Elections,
+    messages: Measure::Messages,
+} }
 
 /// What may fail: of so many voters, so many are off, and so many more may fail.
 pub fn may_fail(voters: usize, off: usize, more: usize, needed: &[ServerId]) -> String {
@@ -173,8 +184,7 @@ pub fn may_fail(voters: usize, off: usize, more: usize, needed: &[ServerId]) -> 
 
 /// What is measured, and what stands above a chart of how much of it stays below which value.
 pub fn measured(measure: Measure) -> (&'static str, &'static str) {
-    let place = MEASURES.iter().position(|it| it.1 == measure);
-    labs().measures[place.unwrap_or(0)]
+    labs().measures.of(measure)
 }
 
 /// So long, in the unit that people would take.
@@ -184,5 +194,11 @@ pub fn length(seconds: f64) -> String {
     let place = place.unwrap_or(0);
     let value = seconds / units[place];
     let digits = u32::from(value < 9.95 && place > 1);
-    words.lengths[place].with([&decimal(value, digits)])
+    let names = [
+        words.in_seconds,
+        words.in_minutes,
+        words.in_hours,
+        words.in_days,
+    ];
+    names[place].with([&decimal(value, digits)])
 }

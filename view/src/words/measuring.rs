@@ -1,7 +1,7 @@
 //! The laboratory in which the reader's own run is measured.
 
-use raftworks_labs::experiment::{MEASURES, Measure};
-use raftworks_labs::limits::Limit;
+use raftworks_labs::experiment::Measure;
+use raftworks_labs::limits::{Limit, Part};
 
 use super::measuring;
 use super::text::Text;
@@ -24,8 +24,8 @@ pub struct Measuring {
     pub find_better: &'static str,
     pub use_them: &'static str,
     pub save_scenario: &'static str,
-    /// The middle of what was measured, in the order of the laboratory.
-    pub answers: [Text<1>; 5],
+    /// The middle of what was measured.
+    pub answers: Medians,
     pub nothing: &'static str,
     /// What happens in the runs.
     pub again_and_again: &'static str,
@@ -58,22 +58,41 @@ pub struct Measuring {
     pub more_and_more: &'static str,
     pub saturated: &'static str,
     pub not_tried: &'static str,
-    /// What holds the cluster back, and its share of the time, in the order of the laboratory.
-    pub limits: [Text<1>; 9],
+    /// What holds the cluster back, and its share of the time.
+    pub limits: Bottlenecks,
     /// What cannot be asked.
     pub too_many_runs: Text<2>,
     pub too_many_lists: &'static str,
     pub no_list: &'static str,
 }
 
+texts_of! { Bottlenecks(Text<1>) for Part {
+    clients: Part::Clients,
+    network: Part::Network,
+    bandwidth: Part::Bandwidth,
+    leader_disk: Part::LeaderDisk,
+    disks: Part::Disks,
+    state_machine: Part::StateMachine,
+    turn: Part::Turn,
+    timer: Part::Timer,
+    pauses: Part::Pauses,
+} }
+
+texts_of! { Medians(Text<1>) for Measure {
+    without_leader: Measure::WithoutLeader,
+    latency: Measure::Latency,
+    throughput: Measure::Throughput,
+    elections: Measure::Elections,
+    messages: Measure::Messages,
+} }
+
 /// The sentence that says what was measured, in the middle.
-pub fn answers(measure: Measure) -> &'static Text<1> {
-    let place = MEASURES.iter().position(|it| it.1 == measure);
-    &measuring().answers[place.unwrap_or(0)]
+pub fn answers(measure: Measure) -> Text<1> {
+    measuring().answers.of(measure)
 }
 
 /// What holds a cluster back.
 pub fn limit(limit: &Limit) -> String {
     let percent = super::decimal(limit.share * 100.0, 0);
-    measuring().limits[limit.part as usize].with([&percent])
+    measuring().limits.of(limit.part).with([&percent])
 }

@@ -14,9 +14,12 @@ pub struct Published {
     pub what: &'static str,
     pub fitted: &'static str,
     /// What is different in the two halves of the figure.
-    pub halves: [&'static str; 2],
+    pub wider_timeouts: &'static str,
+    pub shorter_timeouts: &'static str,
     /// What stands above the columns.
-    pub parts: [&'static str; 3],
+    pub p50: &'static str,
+    pub p90: &'static str,
+    pub p99: &'static str,
     /// Whether a line is as published.
     pub agrees: &'static str,
     pub differs: &'static str,

@@ -57,7 +57,10 @@ pub struct Threats {
     /// How many runs were attacked, and not.
     pub alarmed: Text<1>,
     /// What stands above how good an alarm is.
-    pub alarm_heads: [&'static str; 4],
+    pub alarm: &'static str,
+    pub recall: &'static str,
+    pub precision: &'static str,
+    pub delay: &'static str,
     pub alarms: AlarmNames,
     /// A server.
     pub convicted: Text<1>,

@@ -1,12 +1,13 @@
 //! The laboratory of timeouts.
 
 use super::text::Text;
+use crate::timeouts::Field;
 
 /// The texts of this file.
 pub struct Timeouts {
     pub question: &'static str,
     /// What the reader can say.
-    pub fields: [&'static str; 4],
+    pub fields: Fields,
     /// The answer: from when to when.
     pub advice: Text<1>,
     /// After how long half, and 99 of 100, crashes are over, and how many elections a year nobody
@@ -24,3 +25,10 @@ pub struct Timeouts {
     /// Before there is an answer.
     pub how: &'static str,
 }
+
+texts_of! { Fields(&'static str) for Field {
+    round_trip: Field::RoundTrip,
+    slow_round_trip: Field::SlowRoundTrip,
+    disk: Field::Disk,
+    heartbeat: Field::Heartbeat,
+} }

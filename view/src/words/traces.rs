@@ -6,7 +6,7 @@ use std::fmt::Display;
 
 use raftworks_sim::Role;
 use raftworks_sim::trace::json::{Differs, Replay, Told};
-use raftworks_sim::trace::{Applied, CLAIMS, Claim, Evidence, ObservedRole};
+use raftworks_sim::trace::{Applied, Claim, Evidence, ObservedRole};
 
 pub use self::wrong::trace_refused;
 use super::text::Text;
@@ -52,12 +52,14 @@ pub struct Traces {
     pub other: Text<2>,
     /// How many observations are shown, and how many are not.
     pub left_out: Text<2>,
-    pub kinds: [&'static str; 3],
+    pub of_raftworks: &'static str,
+    pub of_etcd: &'static str,
+    pub of_another_program: &'static str,
     pub claims: &'static str,
     pub held: Text<1>,
     pub not_judged: Text<1>,
     pub violated: &'static str,
-    pub needs: [&'static str; CLAIMS.len()],
+    pub needs: Needs,
     pub line: Text<1>,
     /// A line, which of how many observations.
     pub here: Text<3>,
@@ -86,7 +88,9 @@ pub struct Traces {
     pub entry: Text<2>,
     pub unknown: Text<1>,
     pub in_snapshot: Text<1>,
-    pub roles: [&'static str; 3],
+    pub a_follower: &'static str,
+    pub a_candidate: &'static str,
+    pub the_leader: &'static str,
     pub unknown_role: &'static str,
     pub starts: &'static str,
     pub wiped: &'static str,
@@ -136,6 +140,21 @@ pub struct Traces {
     pub nothing: &'static str,
 }
 
+texts_of! { Needs(&'static str) for Claim {
+    election_safety: Claim::ElectionSafety,
+    elected_by_majority: Claim::ElectedByMajority,
+    one_vote: Claim::OneVote,
+    terms_grow: Claim::TermsGrow,
+    leader_append_only: Claim::LeaderAppendOnly,
+    log_matching: Claim::LogMatching,
+    leader_completeness: Claim::LeaderCompleteness,
+    committed_by_majority: Claim::CommittedByMajority,
+    commits_agree: Claim::CommitsAgree,
+    commit_grows: Claim::CommitGrows,
+    indices_in_order: Claim::IndicesInOrder,
+    state_machine_safety: Claim::StateMachineSafety,
+} }
+
 /// What was seen where a claim did not hold, in texts: of every language but English, in
 /// which the simulator says it itself.
 pub struct EvidenceWords {
@@ -159,11 +178,11 @@ pub struct EvidenceWords {
 
 /// The role that a trace means, and what a server is in it.
 pub fn observed_role(role: ObservedRole) -> (Role, &'static str) {
-    let [a_follower, a_candidate, a_leader] = traces().roles;
+    let words = traces();
     match role {
-        ObservedRole::Follower => (Role::Follower, a_follower),
-        ObservedRole::Candidate => (Role::Candidate, a_candidate),
-        ObservedRole::Leader => (Role::Leader, a_leader),
+        ObservedRole::Follower => (Role::Follower, words.a_follower),
+        ObservedRole::Candidate => (Role::Candidate, words.a_candidate),
+        ObservedRole::Leader => (Role::Leader, words.the_leader),
     }
 }
 
@@ -336,9 +355,7 @@ pub(super) fn evidence_in(words: &EvidenceWords, evidence: &Evidence) -> String 
 
 /// What a trace would have to say for a claim to be judged.
 pub fn not_judged(claim: Claim) -> String {
-    let place = CLAIMS.iter().position(|known| *known == claim);
-    let needs = place.and_then(|place| traces().needs.get(place));
-    traces().not_judged.with([needs.unwrap_or(&"")])
+    traces().not_judged.with([&traces().needs.of(claim)])
 }
 
 /// Which run a trace is of.
@@ -481,7 +498,7 @@ mod tests {
             assert_ne!(german, seen.to_string());
             assert_eq!(numbers(&german), numbers(&seen.to_string()), "{german}");
         }
-        for claim in CLAIMS {
+        for claim in raftworks_sim::trace::CLAIMS {
             assert!(
                 not_judged(claim).ends_with(claim.needs()),
                 "{}",

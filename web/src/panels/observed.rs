@@ -83,9 +83,9 @@ pub(crate) fn Observed(props: &ObservedProps) -> Html {
         view.place,
     );
     let kind = match trace.kind {
-        Kind::Raftworks => words.kinds[0],
-        Kind::Etcd => words.kinds[1],
-        Kind::Observations => words.kinds[2],
+        Kind::Raftworks => words.of_raftworks,
+        Kind::Etcd => words.of_etcd,
+        Kind::Observations => words.of_another_program,
     };
     html! {
         <section class="observed" data-part="observed" tabindex="-1" aria-label={words.view} onkeydown={keys(trace, &view, &go)}>

@@ -81,7 +81,7 @@ fn table(results: &Results) -> Html {
     };
     html! {
         <table class="published">
-            <thead><tr><td />{ for words.parts.iter().map(|part| html! { <th scope="col">{ *part }</th> }) }<td /></tr></thead>
+            <thead><tr><td />{ for [words.p50, words.p90, words.p99].iter().map(|part| html! { <th scope="col">{ *part }</th> }) }<td /></tr></thead>
             { for results.halves().iter().map(half) }
         </table>
     }

@@ -1,7 +1,7 @@
 //! German: the laboratories.
 
 use crate::words::commands::named;
-use crate::words::labs::Labs;
+use crate::words::labs::{Labs, Measures};
 use crate::words::text::text;
 
 pub(super) const LABS: Labs = Labs {
@@ -128,35 +128,33 @@ pub(super) const LABS: Labs = Labs {
     save_chart: "Diagramm (SVG)",
     save_table: "Zahlen (CSV)",
     copy_command: "Befehl kopieren, der es wiederholt",
-    measures: [
-        (
+    measures: Measures {
+        without_leader: (
             "Zeit ohne Leader",
             "Zeiten ohne Leader, die vorbei sind nach",
         ),
-        (
+        latency: (
             "Zeit bis zur Antwort",
             "Anfragen, die beantwortet sind nach",
         ),
-        (
+        throughput: (
             "Antworten pro Sekunde",
             "Läufe mit höchstens so vielen Antworten pro Sekunde",
         ),
-        (
+        elections: (
             "Wahlen in einem Lauf",
             "Läufe mit höchstens so vielen Wahlen",
         ),
-        (
+        messages: (
             "Nachrichten pro Sekunde",
             "Läufe mit höchstens so vielen Nachrichten pro Sekunde",
         ),
-    ],
+    },
     by: text("{0}, je nach {1}"),
     of_2: "die Hälfte",
     of_100: "99 von 100",
-    lengths: [
-        text("{0} s"),
-        text("{0} min"),
-        text("{0} h"),
-        text("{0} Tage"),
-    ],
+    in_seconds: text("{0} s"),
+    in_minutes: text("{0} min"),
+    in_hours: text("{0} h"),
+    in_days: text("{0} Tage"),
 };

@@ -1,6 +1,6 @@
 //! German: the reader's own run is measured.
 
-use crate::words::measuring::Measuring;
+use crate::words::measuring::{Bottlenecks, Measuring, Medians};
 use crate::words::text::text;
 
 pub(in crate::words) const MEASURING: Measuring = Measuring {
@@ -16,13 +16,13 @@ pub(in crate::words) const MEASURING: Measuring = Measuring {
     find_better: "Bessere Werte suchen",
     use_them: "Im Cluster verwenden",
     save_scenario: "Szenario, das gemessen wird",
-    answers: [
-        text("In der Hälfte der Fälle ist nach {0} ein neuer Leader da."),
-        text("Die Hälfte der Antworten ist nach {0} da."),
-        text("Er beantwortet {0} Anfragen pro Sekunde."),
-        text("Wahlen in einem Lauf: {0}."),
-        text("Seine Server senden {0} Nachrichten pro Sekunde."),
-    ],
+    answers: Medians {
+        without_leader: text("In der Hälfte der Fälle ist nach {0} ein neuer Leader da."),
+        latency: text("Die Hälfte der Antworten ist nach {0} da."),
+        throughput: text("Er beantwortet {0} Anfragen pro Sekunde."),
+        elections: text("Wahlen in einem Lauf: {0}."),
+        messages: text("Seine Server senden {0} Nachrichten pro Sekunde."),
+    },
     nothing: "Es gab nichts zu messen.",
     again_and_again: "Was du spielst, läuft hundertmal. Mit dem Cluster geschieht dasselbe, aber Nachrichten, Platten und Timeouts brauchen andere Zeiten.",
     sure: text("Also liegt der wahre Wert mit 95 % Sicherheit zwischen {0} und {1}."),
@@ -48,25 +48,29 @@ pub(in crate::words) const MEASURING: Measuring = Measuring {
     more_and_more: "Ein Client fragt immer öfter, bis es zu viel ist.",
     saturated: "Bei mehr Anfragen dauert die Hälfte der Antworten dreimal so lange, wie wenn wenig zu tun ist.",
     not_tried: "Mehr wurden nicht versucht.",
-    limits: [
-        text("{0} % der Zeit gehen in Nachrichten zwischen Clients und Servern."),
-        text(
+    limits: Bottlenecks {
+        clients: text("{0} % der Zeit gehen in Nachrichten zwischen Clients und Servern."),
+        network: text(
             "Eine Mehrheit muss jeden Schreibvorgang speichern: {0} % der Zeit gehen in Nachrichten zwischen dem Leader und seinen Followern.",
         ),
-        text(
+        bandwidth: text(
             "Der Leader schickt jeden Schreibvorgang an alle: {0} % der Zeit wartet er auf Platz in seinen Verbindungen.",
         ),
-        text(
+        leader_disk: text(
             "Eine Mehrheit muss jeden Schreibvorgang speichern: {0} % der Zeit gehen in die Platte des Leaders.",
         ),
-        text("Eine Mehrheit muss jeden Schreibvorgang speichern: {0} % der Zeit gehen in Platten."),
-        text(
+        disks: text(
+            "Eine Mehrheit muss jeden Schreibvorgang speichern: {0} % der Zeit gehen in Platten.",
+        ),
+        state_machine: text(
             "Angewendet wird eins nach dem anderen: {0} % der Zeit gehen in die Zustandsmaschine.",
         ),
-        text("{0} % der Zeit wartet etwas auf Server oder Verbindungen, die aufgehalten werden."),
-        text("{0} % der Zeit fehlt ein Leader, oder eine Nachricht ging verloren."),
-        text("{0} % der Zeit fragen die Clients nichts."),
-    ],
+        turn: text(
+            "{0} % der Zeit wartet etwas auf Server oder Verbindungen, die aufgehalten werden.",
+        ),
+        timer: text("{0} % der Zeit fehlt ein Leader, oder eine Nachricht ging verloren."),
+        pauses: text("{0} % der Zeit fragen die Clients nichts."),
+    },
     too_many_runs: text("Das sind {0} Läufe; erwartet sind höchstens {1}."),
     too_many_lists: "Erwartet sind höchstens zwei Zeilen.",
     no_list: "Erwartet ist in jeder Zeile eine Liste, etwa latency 1ms,5ms.",

@@ -10,8 +10,11 @@ pub(in crate::words) const PUBLISHED: Published = Published {
     some_agree: text("{0} von {1} Linien kommen heraus wie veröffentlicht."),
     what: "Der Leader von fünf Servern stürzt ab, bis zu tausendmal für jede Linie. Wie lange hat der Cluster keinen? Unter jeder Zahl steht die veröffentlichte.",
     fitted: "Zwei Zahlen wurden angepasst: wie lange ein Schreibvorgang dauert (in der Mitte 2,8 ms), und um wie viel sich Timer verspäten, wo alle 150 ms warten (bis zu 60 µs). Alle anderen sind die des Papers.",
-    halves: ["Wahl-Timeouts weiter auseinander", "Kürzere Wahl-Timeouts"],
-    parts: ["die Hälfte", "9 von 10", "99 von 100"],
+    wider_timeouts: "Wahl-Timeouts weiter auseinander",
+    shorter_timeouts: "Kürzere Wahl-Timeouts",
+    p50: "die Hälfte",
+    p90: "9 von 10",
+    p99: "99 von 100",
     agrees: "wie veröffentlicht",
     differs: "weicht ab",
 };

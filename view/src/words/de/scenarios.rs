@@ -10,7 +10,7 @@ use crate::words::outcomes::Outcomes;
 use crate::words::parse_errors::ParseErrors;
 use crate::words::refusals::no_members;
 use crate::words::text::text;
-use crate::words::traces::{EvidenceWords, Traces, evidence_in};
+use crate::words::traces::{EvidenceWords, Needs, Traces, evidence_in};
 use crate::words::{role_name, servers, span, time, violation};
 
 /// Questions, and the editor of scenarios.
@@ -357,29 +357,27 @@ pub(in crate::words) const TRACES: Traces = Traces {
     left_out: text(
         "Gezeigt werden nur die ersten {0} Beobachtungen; {1} weitere sind weggelassen. Beurteilt sind auch sie, und wiederholt, soweit sie herauskamen.",
     ),
-    kinds: [
-        "Ein Trace von Raftworks",
-        "Ein Trace von etcd/raft",
-        "Ein Trace von einem anderen Programm",
-    ],
+    of_raftworks: "Ein Trace von Raftworks",
+    of_etcd: "Ein Trace von etcd/raft",
+    of_another_program: "Ein Trace von einem anderen Programm",
     claims: "Was von dem Lauf behauptet wird",
     held: text("gilt, {0}× geprüft"),
     not_judged: text("nicht beurteilt, es fehlt: {0}"),
     violated: "verletzt",
-    needs: [
-        "Rollen und Terms",
-        "wer abstimmt und für wen, vom Start eines Servers an",
-        "Stimmen und Terms",
-        "Terms, mehr als einer von einem Server",
-        "die Logs von Leadern oder wo sie enden, mehr als einmal",
-        "Terms von Einträgen, die aufeinander folgen",
-        "Terms committeter Einträge und die Logs von Leadern späterer Terms",
-        "was Leader committen und wie weit die Logs der Wähler reichen, von deren Start an",
-        "Terms von Einträgen, die zwei Server committet nennen",
-        "was ein Server committet nennt, mehr als einmal",
-        "was committet ist und wo Logs enden, oder was angewendet ist",
-        "was zwei Server angewendet haben",
-    ],
+    needs: Needs {
+        election_safety: "Rollen und Terms",
+        elected_by_majority: "wer abstimmt und für wen, vom Start eines Servers an",
+        one_vote: "Stimmen und Terms",
+        terms_grow: "Terms, mehr als einer von einem Server",
+        leader_append_only: "die Logs von Leadern oder wo sie enden, mehr als einmal",
+        log_matching: "Terms von Einträgen, die aufeinander folgen",
+        leader_completeness: "Terms committeter Einträge und die Logs von Leadern späterer Terms",
+        committed_by_majority: "was Leader committen und wie weit die Logs der Wähler reichen, von deren Start an",
+        commits_agree: "Terms von Einträgen, die zwei Server committet nennen",
+        commit_grows: "was ein Server committet nennt, mehr als einmal",
+        indices_in_order: "was committet ist und wo Logs enden, oder was angewendet ist",
+        state_machine_safety: "was zwei Server angewendet haben",
+    },
     line: text("Zeile {0}:"),
     here: text("Zeile {0} (Beobachtung {1} von {2})"),
     playhead: "Gezeigte Beobachtung",
@@ -406,7 +404,9 @@ pub(in crate::words) const TRACES: Traces = Traces {
     entry: text("Eintrag {0} aus Term {1}"),
     unknown: text("Eintrag {0}: sein Term ist nicht bekannt"),
     in_snapshot: text("Eintrag {0} ist in einem Snapshot"),
-    roles: ["Follower", "Kandidat", "Leader"],
+    a_follower: "Follower",
+    a_candidate: "Kandidat",
+    the_leader: "Leader",
     unknown_role: "Rolle nicht bekannt",
     starts: "startet",
     wiped: "verliert seine Platte",

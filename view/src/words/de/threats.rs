@@ -96,7 +96,10 @@ pub(in crate::words) const THREATS: Threats = Threats {
     alarmed: text(
         "{0} Läufe mit einem Angriff und ebenso viele, in denen einiges ausfällt, aber niemand angreift. Alle Nachrichten sind signiert.",
     ),
-    alarm_heads: ["Alarm", "Bemerkt", "Stimmt", "Nach"],
+    alarm: "Alarm",
+    recall: "Bemerkt",
+    precision: "Stimmt",
+    delay: "Nach",
     alarms: AlarmNames {
         forged: "Eine gefälschte Nachricht",
         repeated: "Eine wiederholte Nachricht",

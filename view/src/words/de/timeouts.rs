@@ -1,16 +1,16 @@
 //! German: timeouts that suit a network.
 
 use crate::words::text::text;
-use crate::words::timeouts::Timeouts;
+use crate::words::timeouts::{Fields, Timeouts};
 
 pub(in crate::words) const TIMEOUTS: Timeouts = Timeouts {
     question: "Welche Timeouts?",
-    fields: [
-        "Hin und zurück, im Mittel",
-        "99 von 100 höchstens",
-        "Ein Schreibvorgang",
-        "Heartbeat alle",
-    ],
+    fields: Fields {
+        round_trip: "Hin und zurück, im Mittel",
+        slow_round_trip: "99 von 100 höchstens",
+        disk: "Ein Schreibvorgang",
+        heartbeat: "Heartbeat alle",
+    },
     advice: text("Nimm Wahl-Timeouts von {0}."),
     more: text(
         "Stürzt der Leader ab, ist in der Hälfte der Fälle nach {0} ein neuer da, in 99 von 100 nach {1}. Höchstens {2} Wahlen im Jahr gibt es nur, weil Heartbeats zu spät kommen oder verloren gehen.",

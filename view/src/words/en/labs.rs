@@ -1,7 +1,7 @@
 //! English: the laboratories.
 
 use crate::words::commands::named;
-use crate::words::labs::Labs;
+use crate::words::labs::{Labs, Measures};
 use crate::words::text::text;
 
 pub(in crate::words) const LABS: Labs = Labs {
@@ -124,29 +124,27 @@ pub(in crate::words) const LABS: Labs = Labs {
     save_chart: "Chart (SVG)",
     save_table: "Numbers (CSV)",
     copy_command: "Copy the command that repeats it",
-    measures: [
-        (
+    measures: Measures {
+        without_leader: (
             "Time without a leader",
             "Times without a leader that are over after",
         ),
-        ("Time to an answer", "Requests that are answered within"),
-        (
+        latency: ("Time to an answer", "Requests that are answered within"),
+        throughput: (
             "Answers a second",
             "Runs with at most so many answers a second",
         ),
-        ("Elections in a run", "Runs with at most so many elections"),
-        (
+        elections: ("Elections in a run", "Runs with at most so many elections"),
+        messages: (
             "Messages a second",
             "Runs with at most so many messages a second",
         ),
-    ],
+    },
     by: text("{0}, by {1}"),
     of_2: "half",
     of_100: "99 of 100",
-    lengths: [
-        text("{0} s"),
-        text("{0} min"),
-        text("{0} h"),
-        text("{0} days"),
-    ],
+    in_seconds: text("{0} s"),
+    in_minutes: text("{0} min"),
+    in_hours: text("{0} h"),
+    in_days: text("{0} days"),
 };

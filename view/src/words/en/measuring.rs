@@ -1,6 +1,6 @@
 //! English: the reader's own run is measured.
 
-use crate::words::measuring::Measuring;
+use crate::words::measuring::{Bottlenecks, Measuring, Medians};
 use crate::words::text::text;
 
 pub(in crate::words) const MEASURING: Measuring = Measuring {
@@ -16,13 +16,13 @@ pub(in crate::words) const MEASURING: Measuring = Measuring {
     find_better: "Find better settings",
     use_them: "Use these here",
     save_scenario: "Scenario that is measured",
-    answers: [
-        text("Half of the time, there is a new leader within {0}."),
-        text("Half of the answers come within {0}."),
-        text("It answers {0} requests a second."),
-        text("Elections in a run: {0}."),
-        text("Its servers send {0} messages a second."),
-    ],
+    answers: Medians {
+        without_leader: text("Half of the time, there is a new leader within {0}."),
+        latency: text("Half of the answers come within {0}."),
+        throughput: text("It answers {0} requests a second."),
+        elections: text("Elections in a run: {0}."),
+        messages: text("Its servers send {0} messages a second."),
+    },
     nothing: "There was nothing to measure.",
     again_and_again: "What you play runs a hundred times. The same is done to the cluster, but messages, disks and timeouts take other times.",
     sure: text("So the truth lies between {0} and {1}, with 95 % confidence."),
@@ -48,23 +48,25 @@ pub(in crate::words) const MEASURING: Measuring = Measuring {
     more_and_more: "A client asks more and more often, until it is too much.",
     saturated: "With more of them, half of the answers take three times as long as with little to do.",
     not_tried: "More were not tried.",
-    limits: [
-        text("{0} % of the time goes into messages between clients and servers."),
-        text(
+    limits: Bottlenecks {
+        clients: text("{0} % of the time goes into messages between clients and servers."),
+        network: text(
             "A majority must store each write: {0} % of the time goes into messages between the leader and its followers.",
         ),
-        text(
+        bandwidth: text(
             "The leader sends each write to all: {0} % of the time goes into waiting for room on its links.",
         ),
-        text("A majority must store each write: {0} % of the time goes into the leader’s disk."),
-        text("A majority must store each write: {0} % of the time goes into disks."),
-        text(
+        leader_disk: text(
+            "A majority must store each write: {0} % of the time goes into the leader’s disk.",
+        ),
+        disks: text("A majority must store each write: {0} % of the time goes into disks."),
+        state_machine: text(
             "Writes are applied one after the other: {0} % of the time goes into the state machine.",
         ),
-        text("{0} % of the time goes into waiting for servers or links that are held up."),
-        text("{0} % of the time goes into waiting for a leader, or for what was lost."),
-        text("{0} % of the time, the clients ask for nothing."),
-    ],
+        turn: text("{0} % of the time goes into waiting for servers or links that are held up."),
+        timer: text("{0} % of the time goes into waiting for a leader, or for what was lost."),
+        pauses: text("{0} % of the time, the clients ask for nothing."),
+    },
     too_many_runs: text("These are {0} runs; expected at most {1}."),
     too_many_lists: "Expected at most two lines.",
     no_list: "Expected a list in each line, such as latency 1ms,5ms.",

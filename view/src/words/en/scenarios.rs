@@ -8,7 +8,7 @@ use crate::words::editor::Editor;
 use crate::words::outcomes::Outcomes;
 use crate::words::parse_errors::ParseErrors;
 use crate::words::text::text;
-use crate::words::traces::Traces;
+use crate::words::traces::{Needs, Traces};
 
 /// Questions, and the editor of scenarios.
 pub(in crate::words) const EDITOR: Editor = Editor {
@@ -101,29 +101,27 @@ pub(in crate::words) const TRACES: Traces = Traces {
     left_out: text(
         "Only its first {0} observations are shown; {1} more are left out. They were judged, and repeated as far as they came out.",
     ),
-    kinds: [
-        "A trace of Raftworks",
-        "A trace of etcd/raft",
-        "A trace of another program",
-    ],
+    of_raftworks: "A trace of Raftworks",
+    of_etcd: "A trace of etcd/raft",
+    of_another_program: "A trace of another program",
     claims: "What is claimed of the run",
     held: text("held, looked at {0}×"),
     not_judged: text("not judged, the trace would have to say {0}"),
     violated: "violated",
-    needs: [
-        "roles and terms",
-        "who votes, and for whom, from the start of a server on",
-        "votes and terms",
-        "terms, more than one of a server",
-        "leaders' logs, or where they end, more than once",
-        "terms of entries that follow one another",
-        "terms of committed entries, and logs of leaders of later terms",
-        "what leaders commit, and how far the logs of the voters go, from their start on",
-        "terms of entries that two servers call committed",
-        "what a server calls committed, more than once",
-        "what is committed and where logs end, or what is applied",
-        "what two servers applied",
-    ],
+    needs: Needs {
+        election_safety: "roles and terms",
+        elected_by_majority: "who votes, and for whom, from the start of a server on",
+        one_vote: "votes and terms",
+        terms_grow: "terms, more than one of a server",
+        leader_append_only: "leaders' logs, or where they end, more than once",
+        log_matching: "terms of entries that follow one another",
+        leader_completeness: "terms of committed entries, and logs of leaders of later terms",
+        committed_by_majority: "what leaders commit, and how far the logs of the voters go, from their start on",
+        commits_agree: "terms of entries that two servers call committed",
+        commit_grows: "what a server calls committed, more than once",
+        indices_in_order: "what is committed and where logs end, or what is applied",
+        state_machine_safety: "what two servers applied",
+    },
     line: text("line {0}:"),
     here: text("Line {0} (observation {1} of {2})"),
     playhead: "Observation that is shown",
@@ -150,7 +148,9 @@ pub(in crate::words) const TRACES: Traces = Traces {
     entry: text("entry {0} of term {1}"),
     unknown: text("entry {0}: its term is not known"),
     in_snapshot: text("entry {0} is in a snapshot"),
-    roles: ["a follower", "a candidate", "the leader"],
+    a_follower: "a follower",
+    a_candidate: "a candidate",
+    the_leader: "the leader",
     unknown_role: "role not known",
     starts: "starts",
     wiped: "loses its disk",

@@ -96,7 +96,10 @@ pub(in crate::words) const THREATS: Threats = Threats {
     alarmed: text(
         "{0} runs with an attack, and as many in which things fail, but nobody attacks. All messages are signed.",
     ),
-    alarm_heads: ["Alarm", "Notices", "Is right", "After"],
+    alarm: "Alarm",
+    recall: "Notices",
+    precision: "Is right",
+    delay: "After",
     alarms: AlarmNames {
         forged: "A forged message",
         repeated: "A repeated message",

@@ -1,16 +1,16 @@
 //! English: timeouts that suit a network.
 
 use crate::words::text::text;
-use crate::words::timeouts::Timeouts;
+use crate::words::timeouts::{Fields, Timeouts};
 
 pub(in crate::words) const TIMEOUTS: Timeouts = Timeouts {
     question: "Which timeouts?",
-    fields: [
-        "Round trip, on average",
-        "99 of 100 take at most",
-        "A write to disk",
-        "Heartbeat every",
-    ],
+    fields: Fields {
+        round_trip: "Round trip, on average",
+        slow_round_trip: "99 of 100 take at most",
+        disk: "A write to disk",
+        heartbeat: "Heartbeat every",
+    },
     advice: text("Use election timeouts of {0}."),
     more: text(
         "When the leader crashes, there is a new one within {0} half of the time, and within {1} in 99 of 100 cases. At most {2} elections a year happen only because heartbeats are late or lost.",
