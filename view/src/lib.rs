@@ -22,7 +22,6 @@ pub mod events;
 pub mod fixed;
 pub mod gate;
 pub mod inspector;
-pub mod interest;
 pub mod job;
 pub mod journey;
 pub mod labs;

@@ -10,7 +10,6 @@ use raftworks_sim::{Mark, MarkKind, Run, ServerId, Term};
 
 use super::fixed::tenths;
 use super::term_class;
-use crate::Playhead;
 
 /// The drawing's width; it is stretched to the page's.
 pub const WIDTH: f64 = 1200.0;
@@ -291,11 +290,6 @@ pub fn whole_us(run: &Run) -> u64 {
         let step_us = planned_us.clamp(SHORTEST_US, LEAST_US);
         frontier_us.div_ceil(step_us) * step_us * 5 / 4
     }
-}
-
-/// Where the playhead stands.
-pub fn playhead_x(head: Playhead, whole_us: u64) -> f64 {
-    (head.time_us as f64 / whole_us.max(1) as f64 * WIDTH).min(WIDTH)
 }
 
 #[cfg(test)]

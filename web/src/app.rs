@@ -210,12 +210,6 @@ fn Site(ui: &Ui) -> Html {
     use_keys(ui);
     use_menus();
     use_pointing(player);
-    use_effect_with((player.clone(), page.selection), |(player, selection)| {
-        player.set_interesting_lane(match selection {
-            raftworks_view::Selection::Server(id) => Some(raftworks_view::diagram::lane_of(*id)),
-            _ => None,
-        });
-    });
     let is_not_ring = page.projection != Projection::Ring;
     let fails = use_view(player, ViewPace::Calm, (), |(), run, _| {
         !run.latest().violations().is_empty()

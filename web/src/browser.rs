@@ -23,7 +23,7 @@ use web_sys::{
 
 pub use focus::{
     await_field, awaits_field, close_menus, focus, go_on, has_focus_elsewhere, has_visible_focus,
-    let_go_of_buttons, press, type_ahead, typed_ahead, unless_typed,
+    let_go_of_buttons, type_ahead, typed_ahead, unless_typed,
 };
 pub use gloo_events::EventListener as Listener;
 pub use storage::{BRANCHES, CHAPTER, forget, load, load_for_session, store, store_for_session};

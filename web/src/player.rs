@@ -25,7 +25,6 @@ use yew::Callback;
 
 use crate::browser::{self, Frames, InView, Listener};
 pub use raftworks_view::Playhead;
-use raftworks_view::interest::Interests;
 use raftworks_view::link::Source;
 use raftworks_view::pace;
 use raftworks_view::tree::{SavedRun, Tree};
@@ -83,7 +82,6 @@ struct Inner {
     sinks: RefCell<Vec<(u64, FrameSink)>>,
     script_ms: RefCell<VecDeque<f64>>,
     notice: RefCell<Option<Notice>>,
-    interests: Cell<Interests>,
     questions: questions::Questions,
     search: search::Search,
     /// Another number means that events are other ones than they were.
@@ -159,18 +157,12 @@ impl Player {
             sinks: RefCell::default(),
             script_ms: RefCell::default(),
             notice: RefCell::default(),
-            interests: Cell::default(),
             questions: questions::Questions::default(),
             search: search::Search::default(),
             generation: Cell::new(0),
             frames: RefCell::default(),
             guards: RefCell::default(),
         }))
-    }
-
-    /// Whether the page is there.
-    pub fn is_started(&self) -> bool {
-        self.0.started.get()
     }
 
     /// Starts the frame loop, and watches whether anybody can see the page.

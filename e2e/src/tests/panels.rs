@@ -347,7 +347,12 @@ fn options(browser: &Browser<'_>, _: &Server) -> Step {
         browser,
         "[data-part=timer-warning]",
         "Fewer than two heartbeats",
-    )
+    )?;
+    // What is tried from the start is shown beside this run.
+    browser.click("[data-action=switch-beside]")?;
+    browser.click("[data-setting=check-quorum]")?;
+    let both = "return !!document.querySelector('[data-part=compare] .differences')";
+    browser.wait("both runs", both).map(drop)
 }
 
 fn requests(browser: &Browser<'_>, _: &Server) -> Step {

@@ -1,4 +1,4 @@
-//! Where the keyboard is, and what it is moved to or presses.
+//! Where the keyboard is, and what it is moved to.
 
 use std::cell::RefCell;
 
@@ -6,14 +6,6 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlInputElement};
 
 use super::document;
-
-/// Presses the button that this selector finds, if there is one.
-pub fn press(selector: &str) {
-    let found = document().and_then(|document| document.query_selector(selector).ok().flatten());
-    if let Some(button) = found.and_then(|found| found.dyn_into::<HtmlElement>().ok()) {
-        button.click();
-    }
-}
 
 /// Gives an element the focus. Those of a drawing can have it, too.
 pub fn focus(element: &Element) {

@@ -1,12 +1,13 @@
 //! Controls, as the view-models describe them: buttons, fields, boxes to tick, choices and
 //! sliders. Each release is one action of the run.
 
-use raftworks_sim::Setting;
+use raftworks_view::command::Command;
+use raftworks_view::page::{Change, Projection};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use crate::browser::{self, Timer};
-use crate::player::Player;
+use crate::ui::Ui;
 use raftworks_view::controls::{Choice, Control, Effect, Group, Input, SetupChange, place_among};
 use raftworks_view::words;
 
@@ -16,8 +17,8 @@ const QUIET_MS: i32 = 250;
 /// Properties of [`ControlRow`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct ControlProps {
-    /// The player.
-    pub player: Player,
+    /// The page.
+    pub ui: Ui,
     /// The control.
     pub control: Control,
     /// Whether what is chosen is tried from the start, beside this run.
@@ -26,7 +27,7 @@ pub(crate) struct ControlProps {
 }
 
 /// The controls of what is selected: those that are shown, or those that are folded.
-pub(crate) fn groups(player: &Player, groups: &[Group], open: bool) -> Html {
+pub(crate) fn groups(ui: &Ui, groups: &[Group], open: bool) -> Html {
     let shown = groups
         .iter()
         .enumerate()
@@ -39,14 +40,14 @@ pub(crate) fn groups(player: &Player, groups: &[Group], open: bool) -> Html {
             group.controls.iter().partition(simple);
         let body = html! {
             <>
-                <div class="actions">{ rows(player, &buttons) }</div>
-                <div class="dials">{ rows(player, &others) }</div>
+                <div class="actions">{ rows(ui, &buttons) }</div>
+                <div class="dials">{ rows(ui, &others) }</div>
             </>
         };
         match group.topic {
             None => html! { <div key={place}>{ body }</div> },
             Some(topic) => html! {
-                <details  key={place} {open} data-group={topic.key()}>
+                <details key={place} {open} data-group={topic.key()}>
                     <summary>{ words::topic(topic) }</summary>
                     { body }
                 </details>
@@ -73,9 +74,9 @@ fn place_of(key: &str) -> String {
     undone.map_or_else(|| key.to_owned(), |(what, of)| format!("{what}{of}"))
 }
 
-fn rows(player: &Player, controls: &[&Control]) -> Html {
+fn rows(ui: &Ui, controls: &[&Control]) -> Html {
     let draw = |&control: &&Control| {
-        html! { <ControlRow key={place_of(&control.key)} player={player.clone()} control={control.clone()} /> }
+        html! { <ControlRow key={place_of(&control.key)} ui={ui.clone()} control={control.clone()} /> }
     };
     controls.iter().map(draw).collect()
 }
@@ -97,10 +98,10 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
         });
     }
     let act = {
-        let (player, control, beside) = (props.player.clone(), control.clone(), props.beside);
+        let (ui, control, beside) = (props.ui.clone(), control.clone(), props.beside);
         let (refused, moved) = (refused.setter(), moved.setter());
         Callback::from(move |value: String| {
-            let outcome = perform(&player, &control, &value, beside);
+            let outcome = perform(&ui, &control, &value, beside);
             if outcome.is_err() || beside {
                 moved.set(None);
             }
@@ -136,7 +137,7 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
 }
 
 /// Does what a value of the control does. It is refused if nothing of it could be done.
-fn perform(player: &Player, control: &Control, value: &str, beside: bool) -> Result<(), String> {
+fn perform(ui: &Ui, control: &Control, value: &str, beside: bool) -> Result<(), String> {
     let effect = control.effect_of(value);
     let effect = effect.map_err(|error| words::problem(&error))?;
     let change = match &effect {
@@ -149,12 +150,12 @@ fn perform(player: &Player, control: &Control, value: &str, beside: bool) -> Res
                 SetupChange::Setting(setting) => setting.to_string(),
                 _ => format!("{} {value}", control.label),
             };
-            show_beside(player, change, name)
+            show_beside(ui, change, name)
         }
         (None, Effect::Act(actions)) => {
             let outcomes = actions
                 .into_iter()
-                .map(|action| player.try_action(action))
+                .map(|action| ui.player.try_action(action))
                 .collect::<Vec<_>>();
             let done = outcomes.iter().any(Result::is_ok);
             let refused = outcomes.into_iter().find_map(Result::err);
@@ -168,21 +169,12 @@ fn perform(player: &Player, control: &Control, value: &str, beside: bool) -> Res
 }
 
 /// Plays the same seed with this from the start, and shows both runs side by side.
-fn show_beside(player: &Player, change: SetupChange, name: String) -> Result<(), String> {
-    let played = player.restart_with(change, name);
+fn show_beside(ui: &Ui, change: SetupChange, name: String) -> Result<(), String> {
+    let played = ui.player.restart_with(change, name);
     played.map_err(|error| words::problem(&error))?;
-    browser::press("[data-action=close-dialog]");
-    browser::press("[data-action=view-compare]");
+    ui.run
+        .emit(Command::Page(Change::Projection(Projection::Compare)));
     Ok(())
-}
-
-/// Changes an option of Raft, now or from the start beside this run.
-pub(crate) fn switch(player: &Player, setting: Setting, beside: bool) -> Result<(), String> {
-    if beside {
-        return show_beside(player, SetupChange::Setting(setting), setting.to_string());
-    }
-    let done = player.try_action(raftworks_sim::Action::Switch(setting));
-    done.map_err(|refused| refused.told())
 }
 
 fn button(control: &Control, act: &Callback<String>) -> Html {

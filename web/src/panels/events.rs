@@ -89,18 +89,6 @@ pub(crate) fn Events(props: &SelectingProps) -> Html {
     }
 }
 
-/// Shows the list, with the field of the search in focus.
-pub(crate) fn find_events(_: &Player) {
-    crate::browser::press("[data-action=view-events]");
-    crate::browser::soon(|| {
-        let document = crate::browser::document();
-        let field = document.and_then(|it| it.query_selector("[data-part=search]").ok().flatten());
-        if let Some(field) = field {
-            crate::browser::focus(&field);
-        }
-    });
-}
-
 /// Goes to an event, and selects where it happened.
 type Go = Callback<(u64, Selection)>;
 

@@ -3,51 +3,33 @@
 use raftworks_sim::ServerId;
 use yew::prelude::*;
 
-use crate::player::{Pace, Player};
-use crate::ui::use_view;
-use raftworks_view::Selection;
+use crate::player::Pace;
+use crate::ui::{Ui, use_view};
 use raftworks_view::controls::{self, Group, SCOPES, Scope};
 use raftworks_view::inspector::{self, Field, InspectorView};
 use raftworks_view::words;
 
-/// Properties of [`Inspector`].
-#[derive(Properties, PartialEq)]
-pub(crate) struct InspectorProps {
-    /// The player.
-    pub player: Player,
-    /// What is selected.
-    pub selection: Selection,
-}
-
 /// What is selected, in full.
 #[component]
-pub(crate) fn Inspector(props: &InspectorProps) -> Html {
+pub(crate) fn Inspector(ui: &Ui) -> Html {
     let view = use_view(
-        &props.player,
+        &ui.player,
         Pace::Calm,
-        props.selection,
+        ui.page.selection,
         |selection, run, head| inspector::inspector(run.world(), head.time_us, *selection),
     );
     let scope = use_state_eq(Scope::default);
-    let key = (props.selection, *scope);
-    let groups = use_view(
-        &props.player,
-        Pace::Calm,
-        key,
-        |(selection, scope), run, _| controls::controls(run, *selection, *scope),
-    );
+    let key = (ui.page.selection, *scope);
+    let groups = use_view(&ui.player, Pace::Calm, key, |(selection, scope), run, _| {
+        controls::controls(run, *selection, *scope)
+    });
     html! {
-        <section class="inspector" data-part="inspector" aria-label={words::inspector().title}>{ body(props, &view, &groups, &scope) }</section>
+        <section class="inspector" data-part="inspector" aria-label={words::inspector().title}>{ body(ui, &view, &groups, &scope) }</section>
     }
 }
 
 /// What it is, and what can be done to it.
-fn body(
-    props: &InspectorProps,
-    view: &InspectorView,
-    groups: &[Group],
-    scope: &UseStateHandle<Scope>,
-) -> Html {
+fn body(ui: &Ui, view: &InspectorView, groups: &[Group], scope: &UseStateHandle<Scope>) -> Html {
     match view {
         InspectorView::Nothing => Html::default(),
         InspectorView::Gone { title } => html! {
@@ -63,23 +45,23 @@ fn body(
             html! {
                 <>
                     { head(title, Some(term_class)) }
-                    { thing(props, groups, fields) }
+                    { thing(ui, groups, fields) }
                     { state_list(state) }
                 </>
             }
         }
         InspectorView::Message { title, fields } | InspectorView::Client { title, fields } => {
-            html! { <>{ head(title, None) }{ thing(props, groups, fields) }</> }
+            html! { <>{ head(title, None) }{ thing(ui, groups, fields) }</> }
         }
         InspectorView::Link { a, b } => html! {
             <>
                 { head(&words::inspector().link_title.with([a, b]), None) }
                 { scopes(scope, *a, *b) }
-                { thing(props, groups, &[]) }
+                { thing(ui, groups, &[]) }
             </>
         },
         InspectorView::Cluster => html! {
-            <>{ head(words::controls().cluster, None) }{ thing(props, groups, &[]) }</>
+            <>{ head(words::controls().cluster, None) }{ thing(ui, groups, &[]) }</>
         },
     }
 }
@@ -97,12 +79,12 @@ fn head(title: &str, colour: Option<&String>) -> Html {
 }
 
 /// What is done most, its fields, and the rest folded.
-fn thing(props: &InspectorProps, groups: &[Group], fields: &[Field]) -> Html {
+fn thing(ui: &Ui, groups: &[Group], fields: &[Field]) -> Html {
     html! {
         <>
-            { super::controls::groups(&props.player, groups, true) }
+            { super::controls::groups(ui, groups, true) }
             { field_list(fields) }
-            { super::controls::groups(&props.player, groups, false) }
+            { super::controls::groups(ui, groups, false) }
         </>
     }
 }

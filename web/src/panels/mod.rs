@@ -68,10 +68,10 @@ pub(crate) fn panel(ui: &Ui) -> Html {
         Panel::Next => html! { <Next {player} {selection} {select} /> },
         Panel::Metrics => html! { <Metrics {player} /> },
         Panel::Controls => {
-            html! { <><write::Write ..ui.clone() /><Inspector {player} {selection} /></> }
+            html! { <><write::Write ..ui.clone() /><Inspector ..ui.clone() /></> }
         }
         Panel::Members => html! { <MembersForm {player} /> },
-        Panel::Options => html! { <SettingsForm {player} /> },
+        Panel::Options => html! { <SettingsForm ..ui.clone() /> },
         Panel::Properties => html! { <properties::Properties ..ui.clone() /> },
     }
 }

@@ -3,23 +3,16 @@
 use yew::prelude::*;
 
 use super::controls::ControlRow;
-use crate::player::{Pace, Player};
-use crate::ui::use_view;
+use crate::player::Pace;
+use crate::ui::{Ui, use_view};
 use raftworks_view::controls::options;
 use raftworks_view::settings::timer_warning;
 use raftworks_view::words;
 
-/// Properties of [`SettingsForm`].
-#[derive(Properties, PartialEq)]
-pub(crate) struct SettingsProps {
-    /// The player.
-    pub player: Player,
-}
-
 /// All options.
 #[component]
-pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
-    let view = use_view(&props.player, Pace::Calm, (), |(), run, _| {
+pub(crate) fn SettingsForm(ui: &Ui) -> Html {
+    let view = use_view(&ui.player, Pace::Calm, (), |(), run, _| {
         (options(run.world()), timer_warning(run.world()))
     });
     let beside = use_state_eq(|| false);
@@ -37,7 +30,7 @@ pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
                     <h3>{ words::option_group(*group) }</h3>
                     { for options.iter().enumerate().map(|(place, option)| html! {
                         <div class="setting" key={option.control.key.clone()}>
-                            <ControlRow player={props.player.clone()} control={option.control.clone()} beside={*beside} />
+                            <ControlRow ui={ui.clone()} control={option.control.clone()} beside={*beside} />
                             // Of several of one kind, the first one says what they are good for.
                             if place == 0 || options[place - 1].purpose != option.purpose {
                                 <p class="quiet">{ option.purpose }</p>

@@ -1,7 +1,6 @@
 //! Going to the events that the reader finds interesting.
 
-use raftworks_sim::Time;
-use raftworks_view::interest::{Interest, Interests};
+use raftworks_sim::{Brief, Marks, Time};
 use raftworks_view::words;
 
 use super::Player;
@@ -10,33 +9,25 @@ use super::Player;
 /// all goes well, nothing comes for hours.
 const MOST_AHEAD_US: u64 = 5_000_000;
 
+/// What a newcomer follows; answers to clients come too often.
+fn is_interesting(brief: &Brief) -> bool {
+    let elections = Marks::ELECTION | Marks::LEADER | Marks::STEP_DOWN;
+    brief
+        .marks
+        .has(elections | Marks::COMMIT | Marks::ACTION | Marks::VIOLATION | Marks::SAID)
+}
+
 /// Going to what is interesting.
 impl Player {
-    /// What is interesting now.
-    pub fn interests(&self) -> Interests {
-        self.0.interests.get()
-    }
-
-    /// Makes a kind interesting, or no more.
-    pub fn toggle_interest(&self, interest: Interest) {
-        let interests = self.0.interests.get();
-        self.0.interests.set(interests.toggled(interest));
-        self.touch();
-    }
-
-    /// Whose events the kind [`Interest::Selected`] means.
-    pub fn set_interesting_lane(&self, lane: Option<usize>) {
-        let interests = self.0.interests.get();
-        self.0.interests.set(interests.with_lane(lane));
-    }
-
     /// Goes to the moment after the next interesting event, or tells that there is none
     /// soon.
     pub fn next_interesting(&self) {
         self.0.playing.set(false);
-        let interests = self.interests();
         let found = self.with(|run, head| {
-            let known = interests.next(run.outline()?, run.moment());
+            let mut ahead = run.outline()?.briefs().iter_from(run.moment() as usize);
+            let known = ahead
+                .position(is_interesting)
+                .map(|place| run.moment() + place as u64);
             known.or_else(|| {
                 let from = run.scenario().until.0.max(head.time_us);
                 let last = Time(from + MOST_AHEAD_US);
@@ -46,7 +37,7 @@ impl Player {
                 while ahead.next_time().is_some_and(|time| time <= last) {
                     let number = ahead.step_forward()?.number;
                     let brief = ahead.outline()?.briefs().last();
-                    if brief.is_some_and(|brief| interests.want(brief)) {
+                    if brief.is_some_and(is_interesting) {
                         return Some(number);
                     }
                 }
@@ -62,10 +53,10 @@ impl Player {
     /// Goes to the moment after the interesting event before this one.
     pub fn previous_interesting(&self) {
         self.0.playing.set(false);
-        let interests = self.interests();
         let found = self.with(|run, _| {
             let last = run.moment().checked_sub(1)?;
-            interests.previous(run.outline()?, last)
+            let briefs = run.outline()?.briefs();
+            (0..last).rfind(|&number| briefs.get(number as usize).is_some_and(is_interesting))
         });
         self.seek(found.map_or(0, |number| number + 1));
     }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{ParseError, parse_action};
+use raftworks_sim::scenario::ParseError;
 use raftworks_sim::{Action, EventKind, Run, Scenario, Skipped, Time, World};
 
 use super::{Notice, Player};
@@ -194,12 +194,6 @@ impl Player {
         let now = self.0.run.borrow().world().now().0 as f64;
         self.0.time_us.set(self.0.time_us.get().max(now));
         self.touch();
-    }
-
-    /// Does what the scenario language says, now. What cannot be read, or was refused, is
-    /// told.
-    pub fn try_text(&self, text: &str) -> Result<(), Refused> {
-        self.try_action(parse_action(text).map_err(Refused::Unread)?)
     }
 
     /// Does something, now, and tells when it was refused.
