@@ -64,7 +64,7 @@
   addEventListener("error", ({ target }) => target.src && fail(`there is no ${target.src}`), true);
 
   // What the first picture does not need has a sheet of its own.
-  if (new URLSearchParams(location.search).has("views")) {
+  if (/[?&#]views=|application/.test(location.search + location.hash)) {
     document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "panels.css" }));
   }
 

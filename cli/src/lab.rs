@@ -12,7 +12,7 @@ mod table;
 mod threats;
 mod timeouts;
 mod tune;
-mod worlds;
+pub(crate) mod worlds;
 
 use std::fmt::Display;
 

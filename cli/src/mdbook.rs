@@ -265,7 +265,7 @@ fn subject(views: &str) -> Result<Subject, String> {
             View::Picture => subjects.push(Subject::Cluster),
             View::Sequence => subjects.push(Subject::Sequence),
             View::Panel(Panel::Logs) => subjects.push(Subject::Logs),
-            View::Panel(_) => {}
+            View::Panel(_) | View::Worlds => {}
         }
     }
     Ok(subjects.first().copied().unwrap_or_default())

@@ -34,6 +34,8 @@ struct Report<'a> {
     /// Only where somebody taps links, or messages are protected.
     #[serde(skip_serializing_if = "Option::is_none")]
     attack: Option<AttackReport>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    worlds: Option<serde_json::Value>,
     skipped: &'a [SkippedStep],
     waiting: Vec<u32>,
     linearizability: LinearizabilityReport,
@@ -188,6 +190,7 @@ pub(crate) fn json(outcome: &Outcome) -> String {
             })
             .collect(),
         attack: AttackReport::of(world),
+        worlds: outcome.worlds.as_ref().map(crate::lab::worlds::as_json),
         skipped: &outcome.skipped,
         waiting: steps::waiting(world),
         linearizability: LinearizabilityReport::of(world),
@@ -223,6 +226,12 @@ pub(crate) fn text(outcome: &Outcome) -> String {
         out.push_str(&explain::text(story));
     }
     add_reports(&mut out, outcome);
+    out.extend(
+        outcome
+            .worlds
+            .iter()
+            .map(|it| crate::lab::worlds::text(it) + "\n"),
+    );
     let modified: Vec<&str> = world.modified().into_iter().map(Rule::name).collect();
     if !modified.is_empty() {
         let _ = writeln!(out, "modified Raft, without: {}\n", modified.join(", "));

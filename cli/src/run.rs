@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_labs::report::{Report, Reports};
+use raftworks_labs::worlds::{self, App};
 use raftworks_sim::liveness::{self, Recovery};
 use raftworks_sim::scenario::{Judge, Verdict, parse_time};
 use raftworks_sim::trace::json::{json_line, said_so_far};
@@ -62,6 +63,8 @@ pub(crate) struct Outcome {
     pub(crate) story: Option<Vec<Told>>,
     /// What came of everything that was done to the cluster, if that was asked for.
     pub(crate) reports: Option<Vec<Report>>,
+    /// Its application with Raft and without, if it has one and ran to its end.
+    pub(crate) worlds: Option<worlds::Outcome>,
     /// Whether a core that it healed for good recovered.
     pub(crate) recovery: Recovery,
 }
@@ -97,6 +100,8 @@ fn replay(arguments: &RunArguments) -> Result<Outcome, String> {
     };
     let end = scenario.until.max(moment.unwrap_or_default());
     let until = arguments.until.unwrap_or(end);
+    let app = App::of(&scenario).filter(|_| until >= scenario.until);
+    let worlds = app.map(|app| worlds::play(app, run.fork()));
     let mut judge = Judge::new(Arc::clone(&scenario));
     judge.observe(run.world());
     let mut story = arguments.explain.then(Narrator::default);
@@ -136,6 +141,7 @@ fn replay(arguments: &RunArguments) -> Result<Outcome, String> {
         skipped,
         story,
         reports,
+        worlds,
         recovery,
     })
 }

@@ -381,6 +381,18 @@ fn the_same_requests_go_to_two_worlds() {
 }
 
 #[test]
+fn two_worlds_are_printed_shared_and_run_again() {
+    let cluster = common::file("seven.raft", b"servers 7\n");
+    let ask = |how| ["lab", "worlds", "cart", "--cluster", &cluster, how];
+    let file = common::file("cart.raft", &raftworks(&ask("--print")).stdout);
+    let link = stdout(&raftworks(&["link", &file]));
+    let again = json(&["run", "--link", &link, "--json"]);
+    assert_eq!(again["worlds"], json(&ask("--json")));
+    assert_eq!(again["digest"], again["worlds"]["raft"]["digest"]);
+    assert_eq!(again["worlds"]["sides"][1]["servers"][3], 7);
+}
+
+#[test]
 fn two_worlds_take_a_cluster_that_is_asked_for_something() {
     let own = |name: &str, text: &str| {
         let file = common::file(name, text.as_bytes());

@@ -178,7 +178,7 @@ pub(crate) const VIEWS: &[View] = &[
     view(
         "worlds",
         RUN,
-        "await press('[data-room=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .verbs > :nth-last-child(2)'); await there('.worlds .purse')",
+        "await press('[data-room=labs]'); await press('[data-menu=questions] summary'); await press('[data-menu=questions] .verbs > :nth-last-child(2)'); await there('.worlds .purse'); raftworks.pause(); raftworks.seekTime(4500000); await press('[data-part=ending] summary')",
     ),
     view(
         "attacks",
@@ -260,6 +260,11 @@ pub(crate) const VIEWS: &[View] = &[
         "embed",
         "embed.html?scenario=leader-crash&autoplay=0",
         "raftworks.seekTime(900000)",
+    ),
+    view(
+        "embed-worlds",
+        "embed.html?autoplay=0&start=4s#text=application+bank%0Aservers+7%0Auntil+6s%0Aclient+near+1+pause+2600ms%0Aclient+near+4+pause+3200ms%0Aat+2s+partition+1+2+3+|+4+5+6+7%0Aat+5s+heal",
+        "await there('.purse')",
     ),
     view(
         "guard",

@@ -10,6 +10,7 @@ use crate::workload::{ClientSettings, key_name};
 
 /// Names a client. Client 0 is the reader; those of the scenario are 1, 2, 3, …
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "report", derive(serde::Serialize))]
 pub struct ClientId(pub u32);
 
 impl ClientId {

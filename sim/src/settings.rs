@@ -470,6 +470,8 @@ pub struct ClusterSettings {
     pub clients: Vec<ClientSettings>,
     /// Disks that are not empty at the start.
     pub logs: Vec<InitialLog>,
+    /// What the clients use, one of [`APPLICATIONS`](crate::world::APPLICATIONS).
+    pub application: Option<&'static str>,
 }
 
 impl Default for ClusterSettings {
@@ -486,6 +488,7 @@ impl Default for ClusterSettings {
             disk: Span::between(500, 2_000),
             clients: Vec::new(),
             logs: Vec::new(),
+            application: None,
         }
     }
 }

@@ -25,6 +25,7 @@ mod serve;
 mod settle;
 mod upcoming;
 
+pub use self::beside::APPLICATIONS;
 pub(crate) use fingerprint::{configuration_hash, hash_of};
 pub use script::{Caption, Invitation};
 pub use settle::Calm;

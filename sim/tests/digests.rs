@@ -37,7 +37,8 @@ fn repeat(key: &str, seed: u64) -> (u64, String) {
 #[test]
 fn this_build_gets_the_events_that_every_build_gets() {
     let mut keys = BTreeSet::new();
-    for line in GOLDEN.lines() {
+    // The world without Raft is no part of the simulator.
+    for line in GOLDEN.lines().filter(|line| !line.starts_with("worlds ")) {
         let words: Vec<&str> = line.split(' ').collect();
         let [key, seed, events, digest] = words[..] else {
             panic!("{line} is no name, seed, number of events and digest");

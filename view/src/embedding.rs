@@ -9,6 +9,8 @@ pub enum View {
     Picture,
     /// Its messages in time.
     Sequence,
+    /// Its application with Raft and without: what such a scenario shows, unless told otherwise.
+    Worlds,
     /// One of the panels.
     Panel(Panel),
 }

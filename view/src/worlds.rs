@@ -2,12 +2,16 @@
 //! by side at one moment.
 
 mod picture;
+mod verdicts;
 
-pub use raftworks_labs::worlds::{App, Outcome, play};
-use raftworks_labs::worlds::{Counts, Cut, Shown};
-use raftworks_sim::{ClientId, ServerId, Time};
+use std::sync::Arc;
+
+pub use raftworks_labs::worlds::{App, Outcome};
+use raftworks_labs::worlds::{Counts, Cut, Shown, play};
+use raftworks_sim::{ClientId, Run, Scenario, ServerId, Time};
 
 pub use picture::draw;
+pub use verdicts::conflicts;
 
 use crate::words::situations::{capital, number};
 use crate::words::{self, AppWords};
@@ -30,9 +34,13 @@ pub struct WorldsView {
     /// What has come of it by now.
     pub headline: &'static str,
     /// Why, or what is about to happen.
-    pub more: &'static str,
+    pub more: String,
     /// The same facts of both worlds.
     pub rows: Vec<Row>,
+    /// What is true of them in the end.
+    pub verdicts: Vec<Row>,
+    /// What has to be put right then.
+    pub conflicts: Vec<String>,
     /// What there is to see: with Raft, and without.
     pub worlds: [WorldView; 2],
     /// Whether the network is cut now.
@@ -68,49 +76,63 @@ pub struct Fact {
 pub struct WorldView {
     /// What it is called.
     pub name: &'static str,
-    /// What each server shows.
-    pub servers: Vec<Fact>,
-    /// What the two sides of the cut are told.
-    pub told: [Fact; 2],
+    /// What each server shows, for each side of the cut.
+    pub sides: Vec<Vec<Fact>>,
+    /// What each side is told.
+    pub told: Vec<Fact>,
 }
 
-/// Where the story is.
+/// Where the run is.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Stage {
     Before,
     Cut,
     /// Both sides have asked: that is where the worlds differ.
-    Harm,
+    Asked,
     After,
+}
+
+/// A page stands still while both worlds are computed: so many events it bears, and requests.
+const MOST_EVENTS: u64 = 100_000;
+const MOST_REQUESTS: usize = 500;
+
+/// Both worlds of a run with an application, unless that takes too long for a page.
+pub fn outcome(run: &Run) -> Option<Outcome> {
+    let (app, until) = (App::of(run.scenario())?, run.scenario().until);
+    let again = Run::replay(
+        Arc::clone(run.scenario()),
+        run.seed(),
+        run.actions().to_vec(),
+    );
+    let mut trial = again.fork();
+    while trial.next_time().is_some_and(|time| time <= until) && trial.step_forward().is_some() {
+        if trial.moment() > MOST_EVENTS {
+            return None;
+        }
+    }
+    (trial.world().history().records().count() <= MOST_REQUESTS).then(|| play(app, again))
 }
 
 /// Both worlds at a moment.
 pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
     let (words, place) = (words::worlds(), place_of(outcome.app));
-    let (app, next) = (&words.apps[place], (place + 1) % ORDER.len());
-    let (stage, is_harmless) = (
-        stage(outcome, now),
-        outcome.verdicts[1].conflicts.is_empty(),
-    );
-    let is_mended_in_time = is_harmless && app.gets.is_some();
-    let (headline, more) = match stage {
-        Stage::Before => (app.before, words.soon),
-        Stage::Cut => (words.is_cut, words.the_difference),
-        Stage::Harm => (app.harm, words.the_difference),
-        Stage::After if is_mended_in_time => (words.in_time, words.nothing_lost),
-        Stage::After => (app.after, app.lesson),
-    };
+    let (app, next) = (&words.apps.of(outcome.app), (place + 1) % ORDER.len());
+    let stage = stage(outcome, now);
+    let (headline, more) = sentence(outcome, stage);
     let (counts, is_cut_now) = (outcome.counts_by(now), is_cut(outcome.cut.as_ref(), now));
     let told = |side: usize, world: usize| {
         let counts = counts.get(side).map(|(_, counts)| counts[world]);
         Fact {
             text: told(app, counts.unwrap_or_default(), is_cut_now),
-            is_bad: is_harmed(outcome, world, now, side_of(outcome.cut.as_ref(), side)),
+            is_bad: has_conflict(outcome, world, now, side_of(outcome.cut.as_ref(), side)),
         }
     };
     let sides = outcome.cut.iter().flat_map(|cut| &cut.sides).enumerate();
     let row = |(side, servers): (usize, &Vec<ServerId>)| Row {
-        name: capital(&words.side.with([&number(servers.len())])),
+        name: capital(&match servers.len() {
+            1 => words.side_of_one.to_owned(),
+            count => words.side.with([&number(count)]),
+        }),
         cells: [told(side, 0), told(side, 1)],
     };
     let mut rows: Vec<Row> = sides.map(row).collect();
@@ -129,45 +151,110 @@ pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
         headline,
         more,
         rows,
+        verdicts: verdicts::rows(outcome),
+        conflicts: conflicts(outcome),
         worlds: [(0, words.with_raft), (1, words.without)].map(|(world, name)| WorldView {
             name,
-            servers: servers(outcome, world, now),
-            told: [told(0, world), told(1, world)],
+            sides: sides_of(outcome)
+                .iter()
+                .map(|side| servers(outcome, world, now, side))
+                .collect(),
+            told: (0..counts.len()).map(|side| told(side, world)).collect(),
         }),
         is_cut: is_cut_now,
-        is_told: stage == Stage::Harm,
+        is_told: stage == Stage::Asked,
         // While people go on asking, some server always lacks something.
-        is_over: stage == Stage::After && now >= end(outcome) && do_all_agree,
-        next: if stage == Stage::After && is_mended_in_time {
+        is_over: stage == Stage::After
+            && now >= end(outcome)
+            && (do_all_agree || !have_converged(outcome)),
+        next: if headline == words.in_time {
             (outcome.app, words.again)
         } else {
-            (ORDER[next], words.apps[next].go)
+            (ORDER[next], words.apps.of(ORDER[next]).go)
         },
     }
 }
 
-/// The application of a scenario, if it is one of theirs.
-pub fn app_of(title: &str) -> Option<App> {
-    let has_title = |app: &App| app.scenario().is_ok_and(|scenario| scenario.title == title);
-    ORDER.into_iter().find(has_title)
+/// What is said. An application's own sentences are for runs of which they are true.
+fn sentence(outcome: &Outcome, stage: Stage) -> (&'static str, String) {
+    let words = words::worlds();
+    let (app, without) = (words.apps.of(outcome.app), &outcome.verdicts[1]);
+    let askers: Vec<u32> = outcome.courses[1]
+        .requests
+        .iter()
+        .map(|it| it.wish.client.0)
+        .collect();
+    let sides = sides_of(outcome);
+    let is_once_each = app.gets.is_some() && askers == [1, 2];
+    let is_usual = sides.len() == 2 && (is_once_each || app.gets.is_none() && !askers.is_empty());
+    let shows_it = is_usual && without.rule_held != is_once_each;
+    let (headline, more) = match stage {
+        Stage::Before if is_usual => {
+            return (
+                app.before,
+                words.soon.with([&sides[0].len(), &sides[1].len()]),
+            );
+        }
+        Stage::Before => (words.same_requests, words.the_difference),
+        Stage::Asked if shows_it => (app.during, words.the_difference),
+        Stage::Cut | Stage::Asked => (words.is_cut, words.the_difference),
+        Stage::After if !without.converged => (words.not_equal, words.the_difference),
+        Stage::After if shows_it => (app.after, app.lesson),
+        Stage::After if !without.rule_held => {
+            let first = conflicts(outcome).into_iter().next();
+            return (words.rule_broken, first.unwrap_or_default());
+        }
+        Stage::After if is_usual => (words.in_time, words.nothing_lost),
+        Stage::After => (words.rule_held, words.nothing_lost),
+    };
+    (headline, more.to_owned())
+}
+
+/// The servers on each side of the cut; without one, all of them.
+fn sides_of(outcome: &Outcome) -> Vec<Vec<ServerId>> {
+    let all = || vec![outcome.verdicts[1].servers.clone()];
+    outcome
+        .cut
+        .as_ref()
+        .map_or_else(all, |cut| cut.sides.clone())
+}
+
+fn have_converged(outcome: &Outcome) -> bool {
+    outcome.verdicts.iter().all(|it| it.converged)
 }
 
 fn place_of(app: App) -> usize {
     ORDER.iter().position(|other| *other == app).unwrap_or(0)
 }
 
+/// How long a scenario plays, in seconds of the reader: what is said can be read.
+const WHOLE_S: u64 = 32;
 /// How long it stands at least that the network is cut.
-const CUT_US: u64 = 400_000;
+const CUT_S: u64 = 2;
 /// How long the last sentence stands before time stops.
-const LAST_US: u64 = 800_000;
+const LAST_S: u64 = 4;
 
-fn agreed_at(outcome: &Outcome) -> Option<Time> {
-    let [with_raft, without] = outcome.courses.each_ref().map(|course| course.agreed_at);
-    Some(with_raft?.max(without?))
+/// How many virtual seconds of a scenario pass in each.
+pub fn speed(scenario: &Scenario) -> f64 {
+    passed_us(scenario.until, 1) as f64 / 1e6
+}
+
+/// How much virtual time passes in so many seconds of the reader.
+fn passed_us(until: Time, seconds: u64) -> u64 {
+    until.0 * seconds / WHOLE_S
+}
+
+/// From when on it can be told how it ended.
+fn decided_at(outcome: &Outcome) -> Time {
+    let [with_raft, without] = &outcome.courses;
+    let agreed = with_raft.agreed_at.zip(without.agreed_at);
+    let conflicts = outcome.verdicts[1].conflicts.iter();
+    let done = conflicts.filter_map(|request| without.requests[*request].told_at);
+    done.fold(agreed.map_or(outcome.until, |(a, b)| a.max(b)), Time::max)
 }
 
 fn end(outcome: &Outcome) -> Time {
-    agreed_at(outcome).map_or(Time(u64::MAX), |at| at.after_us(LAST_US))
+    decided_at(outcome).after_us(passed_us(outcome.until, LAST_S))
 }
 
 fn is_cut(cut: Option<&Cut>, now: Time) -> bool {
@@ -176,21 +263,20 @@ fn is_cut(cut: Option<&Cut>, now: Time) -> bool {
 }
 
 fn stage(outcome: &Outcome, now: Time) -> Stage {
-    let is_before = outcome.cut.as_ref().is_none_or(|cut| now < cut.from);
-    if is_before {
-        return Stage::Before;
-    }
-    if agreed_at(outcome).is_some_and(|at| now >= at) {
+    if now >= decided_at(outcome) {
         return Stage::After;
+    }
+    if outcome.cut.as_ref().is_none_or(|cut| now < cut.from) {
+        return Stage::Before;
     }
     let counts = outcome.counts_by(now);
     let have_all_asked = counts.iter().all(|(_, [_, without])| without.accepted > 0);
     let is_cut_read = outcome
         .cut
         .as_ref()
-        .is_none_or(|cut| now >= cut.from.after_us(CUT_US));
+        .is_none_or(|cut| now >= cut.from.after_us(passed_us(outcome.until, CUT_S)));
     if have_all_asked && is_cut_read {
-        Stage::Harm
+        Stage::Asked
     } else {
         Stage::Cut
     }
@@ -203,7 +289,7 @@ fn side_of(cut: Option<&Cut>, side: usize) -> &[ServerId] {
 }
 
 /// Whether something was done by now, at one of these servers, that has to be put right.
-fn is_harmed(outcome: &Outcome, world: usize, now: Time, servers: &[ServerId]) -> bool {
+fn has_conflict(outcome: &Outcome, world: usize, now: Time, servers: &[ServerId]) -> bool {
     let course = &outcome.courses[world];
     let mut conflicts = outcome.verdicts[world].conflicts.iter();
     conflicts.any(|request| {
@@ -235,39 +321,36 @@ fn told(app: &AppWords, counts: Counts, is_cut: bool) -> String {
     }
 }
 
-fn servers(outcome: &Outcome, world: usize, now: Time) -> Vec<Fact> {
+fn servers(outcome: &Outcome, world: usize, now: Time, ids: &[ServerId]) -> Vec<Fact> {
     let course = &outcome.courses[world];
-    let known = course.shown.iter().map(|(_, server, _)| server.0).max();
-    let has_ended = agreed_at(outcome).is_some_and(|at| now >= at);
+    let (has_ended, sides) = (now >= decided_at(outcome), sides_of(outcome));
     let fact = |id: ServerId| {
-        let sides = outcome.cut.iter().flat_map(|cut| &cut.sides);
-        let mut own = sides.filter(|side| side.contains(&id) || has_ended);
+        let mut own = sides.iter().filter(|side| side.contains(&id) || has_ended);
         Fact {
             text: course.shown_at(id, now).map(shown).unwrap_or_default(),
-            is_bad: own.any(|side| is_harmed(outcome, world, now, side)),
+            is_bad: own.any(|side| has_conflict(outcome, world, now, side)),
         }
     };
-    (1..=known.unwrap_or(0))
-        .map(|id| fact(ServerId(id)))
-        .collect()
+    ids.iter().copied().map(fact).collect()
 }
 
 /// What all servers show, if that is the same.
 fn agreed(outcome: &Outcome, world: usize, now: Time) -> Option<Fact> {
-    let servers = servers(outcome, world, now);
+    let servers = servers(outcome, world, now, &outcome.verdicts[world].servers);
     let first = servers.first().cloned().unwrap_or_default();
     let is_same = servers.iter().all(|server| server.text == first.text);
     (is_same && !is_cut(outcome.cut.as_ref(), now)).then_some(first)
 }
 
+fn person(client: ClientId) -> String {
+    // The first client is the reader.
+    let place = (client.0 as usize).checked_sub(1);
+    let person = place.and_then(|place| words::worlds().people.get(place));
+    person.map_or_else(|| words::client_name(client.0), |name| (*name).to_owned())
+}
+
 fn shown(value: &Shown) -> String {
     let words = words::worlds();
-    // The first client is the reader.
-    let name = |client: &ClientId| {
-        let place = (client.0 as usize).checked_sub(1);
-        let person = place.and_then(|place| words.people.get(place));
-        person.map_or_else(|| words::client_name(client.0), |name| (*name).to_owned())
-    };
     match value {
         Shown::Number(number) => number.to_string(),
         Shown::Money(money) => {
@@ -278,7 +361,7 @@ fn shown(value: &Shown) -> String {
         }
         Shown::Of(clients) => match &clients[..] {
             [] => words.nobody.to_owned(),
-            [one] => name(one),
+            [one] => person(*one),
             _ => words.both.to_owned(),
         },
     }

@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use raftworks_sim::{Run, Scenario, swarm};
-use raftworks_view::scenarios;
+use raftworks_view::{scenarios, worlds};
 
 #[cfg(target_arch = "wasm32")]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
@@ -38,6 +38,12 @@ fn digests() -> String {
         let outcome = swarm::run(seed, &swarm::Profile::default());
         let (events, digest) = (outcome.events, outcome.digest);
         writeln!(lines, "swarm {seed} {events} {digest}").expect("text");
+    }
+    for app in worlds::ORDER {
+        let run = Run::new(app.scenario().expect("a scenario"), 1);
+        let outcome = worlds::outcome(&run).expect("a short run");
+        let [raft, crdt] = outcome.verdicts.map(|it| it.digest);
+        writeln!(lines, "worlds {} {raft} {crdt}", app.name()).expect("text");
     }
     lines
 }

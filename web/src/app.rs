@@ -322,8 +322,12 @@ fn Embedded(props: &EmbeddedProps) -> Html {
     html! {
         <div class="room-for-it">
             <main class={classes!("player", "embed", (!is_steered).then_some("is-watched"))}>
-                <Words ui={ui.clone()} />
-                <div class="views">{ for embedding.views.iter().map(|it| draw(ui, *it, lazy)) }</div>
+                if let Some(lazy) = lazy.filter(|_| embedding.views == [View::Worlds]) {
+                    { (lazy.worlds)(ui) }
+                } else {
+                    <Words ui={ui.clone()} />
+                    <div class="views">{ for embedding.views.iter().map(|it| draw(ui, *it, lazy)) }</div>
+                }
                 if is_steered {
                     <Transport ..ui.clone() />
                     <Time ui={ui.clone()} />
@@ -346,6 +350,6 @@ fn draw(ui: &Ui, view: View, lazy: Option<Lazy>) -> Html {
             (lazy.projection)(&with(Change::Projection(Projection::Sequence)))
         }
         (View::Panel(panel), Some(lazy)) => (lazy.panel)(&with(Change::Panel(panel))),
-        (_, None) => Html::default(),
+        (View::Worlds, _) | (_, None) => Html::default(),
     }
 }

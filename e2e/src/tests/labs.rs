@@ -244,19 +244,19 @@ fn found_again(browser: &Browser<'_>, _: &Server) -> Step {
 
 /// An account in two worlds: overdrawn in one of them. Whoever mends the network in time finds
 /// it right in both, and whoever leaves finds their own cluster again.
-fn worlds(browser: &Browser<'_>, _: &Server) -> Step {
+fn worlds(browser: &Browser<'_>, server: &Server) -> Step {
     browser
         .run("raftworks.pause(); raftworks.open('servers 3\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
     ask(browser, "Do I need Raft?")?;
     browser.wait(
         "both worlds",
-        "return document.querySelectorAll('.worlds .purse').length === 10",
+        "return document.querySelectorAll('.worlds .purse').length === 6",
     )?;
     let at = |ms: u32| browser.run(&format!("raftworks.pause(); raftworks.seekTime({ms}000)"));
     let ends = |with_raft: &str, without: &str| {
         let cells = format!(
-            "const cells = [...document.querySelectorAll('.two-worlds tbody tr:last-child td')].map(it => it.innerText.replace(/\\s/g, ' ')); return cells[0] === '{with_raft}' && cells[1] === '{without}'"
+            "const cells = [...document.querySelectorAll('.lab > .two-worlds tbody tr:last-child td')].map(it => it.innerText.replace(/\\s/g, ' ')); return cells[0] === '{with_raft}' && cells[1] === '{without}'"
         );
         browser.wait("what all agree on", &cells).map(drop)
     };
@@ -264,6 +264,11 @@ fn worlds(browser: &Browser<'_>, _: &Server) -> Step {
     says(browser, "There were 100 €. Now 80 € are paid out twice.")?;
     at(5_900)?;
     ends("20 €", "\u{2212}60 €")?;
+    browser.click("[data-part=ending] summary")?;
+    let ledger = browser.text("[data-part=ending] p")?;
+    check(&ledger, ledger.contains("Ben got 80"))?;
+    let shared = browser.run("return raftworks.link().split('#')[1]")?;
+    let digest = browser.run("return raftworks.digest()")?;
     at(2_700)?;
     browser.click("[data-does=mend]")?;
     at(5_900)?;
@@ -276,8 +281,19 @@ fn worlds(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-does=next-application]")?;
     says(browser, "People like something, at every server.")?;
     browser.click("[data-room=explore]")?;
-    let own = "return raftworks.state().servers.length === 3";
-    browser.wait("the reader's own cluster", own).map(drop)
+    let own = "return !raftworks.link().includes('application')";
+    browser.wait("the reader's own cluster", own)?;
+    // Whoever follows the link, or embeds it, sees both worlds of the same run.
+    for page in ["index.html#room=worlds&", "embed.html?autoplay=0#"] {
+        browser.go("about:blank")?;
+        browser.go(&server.url(&[page, shared.as_str().unwrap_or_default()].concat()))?;
+        browser.wait(
+            page,
+            "return document.querySelectorAll('.purse.is-bad').length === 3",
+        )?;
+        check(page, browser.run("return raftworks.digest()")? == digest)?;
+    }
+    Ok(())
 }
 
 fn threats(browser: &Browser<'_>, _: &Server) -> Step {

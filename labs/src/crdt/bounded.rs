@@ -5,11 +5,12 @@
 use std::collections::BTreeMap;
 
 use raftworks_sim::ServerId;
+use serde::Serialize;
 
 use super::Merge;
 
 /// The number, and who may take how much of it.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
 pub struct BoundedCounter {
     /// How much each replica gave to each in all; what one has from the beginning it gave to
     /// itself. Only the giver changes it, and it only grows.
@@ -76,6 +77,18 @@ impl BoundedCounter {
 }
 
 impl Merge for BoundedCounter {
+    fn parts(&self) -> Vec<BoundedCounter> {
+        let given = self.given.clone().into_iter().map(|one| BoundedCounter {
+            given: [one].into(),
+            taken: BTreeMap::new(),
+        });
+        let taken = self.taken.clone().into_iter().map(|one| BoundedCounter {
+            given: BTreeMap::new(),
+            taken: [one].into(),
+        });
+        given.chain(taken).collect()
+    }
+
     fn merge(&mut self, other: &BoundedCounter) {
         for (&way, &count) in &other.given {
             let own = self.given.entry(way).or_default();

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use raftworks_sim::ServerId;
+use serde::Serialize;
 
 use super::Merge;
 
 /// A counter that only grows.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
 pub struct GCounter(BTreeMap<ServerId, u64>);
 
 impl GCounter {
@@ -26,6 +27,11 @@ impl GCounter {
 }
 
 impl Merge for GCounter {
+    fn parts(&self) -> Vec<GCounter> {
+        let counts = self.0.clone().into_iter();
+        counts.map(|count| GCounter([count].into())).collect()
+    }
+
     fn merge(&mut self, other: &GCounter) {
         for (&replica, &count) in &other.0 {
             let own = self.0.entry(replica).or_default();
@@ -35,7 +41,7 @@ impl Merge for GCounter {
 }
 
 /// A counter that grows and shrinks: one for each direction.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
 pub struct PnCounter {
     up: GCounter,
     down: GCounter,
@@ -62,6 +68,18 @@ impl PnCounter {
 }
 
 impl Merge for PnCounter {
+    fn parts(&self) -> Vec<PnCounter> {
+        let none = PnCounter::default;
+        let up = self
+            .up
+            .parts()
+            .into_iter()
+            .map(|up| PnCounter { up, ..none() });
+        let down = self.down.parts().into_iter();
+        up.chain(down.map(|down| PnCounter { down, ..none() }))
+            .collect()
+    }
+
     fn merge(&mut self, other: &PnCounter) {
         self.up.merge(&other.up);
         self.down.merge(&other.down);

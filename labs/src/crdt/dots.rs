@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use raftworks_sim::ServerId;
+use serde::Serialize;
 
 use super::Merge;
 
@@ -15,7 +16,7 @@ type Dot = (ServerId, u64);
 
 /// The dots that a replica has heard of: for each replica all up to a number, and a few more
 /// that came before their predecessors.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
 struct Heard {
     up_to: BTreeMap<ServerId, u64>,
     more: BTreeSet<Dot>,
@@ -61,10 +62,11 @@ impl Heard {
 /// Values under keys. A key that is changed here and removed there, by replicas that did not
 /// know of each other, stays: the change wins. One that is changed on both sides has both
 /// values.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Keyed<K, V> {
     held: BTreeMap<K, BTreeMap<Dot, V>>,
     /// Under which key each dot is held, so that a small change is merged quickly.
+    #[serde(skip)]
     keys: BTreeMap<Dot, K>,
     heard: Heard,
 }
@@ -170,6 +172,25 @@ impl<K: Ord + Clone, V: Clone + PartialEq> Merge for Keyed<K, V> {
             }
         }
         self.heard.merge(&other.heard);
+    }
+
+    /// One for each dot, held or removed.
+    fn parts(&self) -> Vec<Self> {
+        let up_to = self.heard.up_to.iter();
+        let dots = up_to.flat_map(|(&replica, &last)| (1..=last).map(move |n| (replica, n)));
+        let part = |dot: Dot| {
+            let mut part = Self::default();
+            part.heard.more.insert(dot);
+            if let Some(key) = self.keys.get(&dot) {
+                let value = self.held[key][&dot].clone();
+                part.held.insert(key.clone(), [(dot, value)].into());
+                part.keys.insert(dot, key.clone());
+            }
+            part
+        };
+        dots.chain(self.heard.more.iter().copied())
+            .map(part)
+            .collect()
     }
 
     fn knows(&self, other: &Self) -> bool {

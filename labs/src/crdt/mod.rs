@@ -37,6 +37,11 @@ pub trait Merge: Clone + PartialEq {
         both.merge(other);
         both == *self
     }
+
+    /// The smallest values that make it up when they are merged: its join decomposition.
+    fn parts(&self) -> Vec<Self> {
+        vec![self.clone()]
+    }
 }
 
 #[cfg(test)]

@@ -1,13 +1,14 @@
 //! A register that keeps the last value written, by the clocks of the writers.
 
 use raftworks_sim::{ServerId, Time};
+use serde::Serialize;
 
 use super::Merge;
 
 /// Of two values the later one stays, and the other one is gone without a trace.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct LwwRegister<V> {
-    written: Option<((Time, ServerId), V)>,
+    written: Option<((u64, ServerId), V)>,
 }
 
 impl<V> Default for LwwRegister<V> {
@@ -21,8 +22,8 @@ impl<V: Clone + PartialEq> LwwRegister<V> {
     /// two of the same time the number of the writer decides, which is the same everywhere.
     pub fn write(&mut self, replica: ServerId, now: Time, value: V) -> Self {
         let known = self.written.as_ref();
-        let after = known.map_or(Time(0), |((time, _), _)| time.after_us(1));
-        self.written = Some(((now.max(after), replica), value));
+        let after = known.map_or(0, |((us, _), _)| us + 1);
+        self.written = Some(((now.0.max(after), replica), value));
         self.clone()
     }
 

@@ -6,7 +6,7 @@ use std::fmt::Debug;
 use proptest::prelude::*;
 use raftworks_sim::{ServerId, Time};
 
-use super::sync::Replica;
+use super::sync::{Deltas, Merkle, Operations, Protocol};
 use super::*;
 
 /// One of three replicas changes something, or hears of another one.
@@ -27,8 +27,7 @@ fn moves() -> impl Strategy<Value = Vec<Move>> {
 /// Plays the moves on whole values, and by deltas; then looks at all laws.
 fn hold<S: Merge + Default + Debug>(moves: &[Move], change: impl Fn(&mut S, ServerId, u8) -> S) {
     let mut states: [S; 3] = Default::default();
-    let mut replicas: [Replica<S>; 3] = Default::default();
-    let id = |replica: usize| ServerId(replica as u64 + 1);
+    let mut replicas: [(S, Deltas<S>); 3] = Default::default();
     for &next in moves {
         match next {
             Move::Change(who, what) => {
@@ -38,23 +37,46 @@ fn hold<S: Merge + Default + Debug>(moves: &[Move], change: impl Fn(&mut S, Serv
                 let mut same = before;
                 same.merge(&delta);
                 assert_eq!(same, states[who], "the delta is the change");
-                let delta = change(&mut replicas[who].state, id(who), what);
-                replicas[who].changed(delta);
+                let delta = change(&mut replicas[who].0, id(who), what);
+                replicas[who].1.changed(id(who), delta);
             }
             Move::Hear(who, from) => {
                 let other = states[from].clone();
                 states[who].merge(&other);
-                if let Some(news) = replicas[from].news_for(id(who)) {
-                    replicas[who].hear(&news);
-                    replicas[from].acknowledge(id(who), news.up_to);
-                }
+                talk(&mut replicas, from, who);
             }
         }
         for (state, replica) in states.iter().zip(&replicas) {
-            assert_eq!(*state, replica.state, "deltas bring about the same");
+            assert_eq!(*state, replica.0, "deltas bring about the same");
         }
     }
     laws(&states);
+    for state in &states {
+        let mut again = S::default();
+        state.parts().iter().for_each(|part| again.merge(part));
+        assert_eq!(again, *state, "its parts make it up");
+    }
+}
+
+fn id(replica: usize) -> ServerId {
+    ServerId(replica as u64 + 1)
+}
+
+/// One replica speaks to another, and they answer each other. Counts the messages.
+fn talk<S, P: Protocol<S>>(replicas: &mut [(S, P)], mut from: usize, mut to: usize) -> usize {
+    let (state, protocol) = &replicas[from];
+    let (mut next, mut count) = (protocol.gossip(state, id(to)), 0);
+    while let Some(message) = next {
+        let (state, protocol) = &mut replicas[to];
+        next = protocol.receive(state, id(from), message);
+        (from, to, count) = (to, from, count + 1);
+    }
+    count
+}
+
+fn count_one<P: Protocol<GCounter>>(replicas: &mut [(GCounter, P)], who: usize) {
+    let (state, protocol) = &mut replicas[who];
+    protocol.changed(id(who), state.add(id(who), 1));
 }
 
 fn laws<S: Merge + Debug>([a, b, c]: &[S; 3]) {
@@ -154,22 +176,38 @@ fn what_is_written_together_stays_together() {
 
 #[test]
 fn whoever_was_away_for_long_gets_the_whole_value() {
-    let [a, b] = [ServerId(1), ServerId(2)];
-    let mut one = Replica::<GCounter>::default();
-    for _ in 0..2_000 {
-        let delta = one.state.add(a, 1);
-        one.changed(delta);
+    let mut both: [(GCounter, Deltas<GCounter>); 2] = Default::default();
+    (0..2_000).for_each(|_| count_one(&mut both, 0));
+    talk(&mut both, 0, 1);
+    assert_eq!(both[1].0.value(), 2_000);
+    assert_eq!(talk(&mut both, 0, 1), 0, "it was acknowledged");
+    assert_eq!(talk(&mut both, 1, 0), 0, "nothing is sent back");
+    both[0].1.restart();
+    assert_eq!(talk(&mut both, 0, 1), 2, "it forgot what they have");
+}
+
+#[test]
+fn an_operation_waits_for_what_its_author_had_seen() {
+    let mut all: [(GCounter, Operations<GCounter>); 3] = Default::default();
+    count_one(&mut all, 0);
+    talk(&mut all, 0, 1);
+    count_one(&mut all, 1);
+    talk(&mut all, 1, 2);
+    assert_eq!((all[2].0.value(), all[2].1.waiting()), (0, 1));
+    talk(&mut all, 0, 2);
+    assert_eq!((all[2].0.value(), all[2].1.waiting()), (2, 0));
+}
+
+#[test]
+fn hashes_find_two_differences_among_a_thousand_in_few_messages() {
+    let mut set = AddWinsSet::default();
+    for key in 0..1_000 {
+        set.set(id(0), key, ());
     }
-    let news = one.news_for(b).unwrap();
-    let mut other = Replica::default();
-    other.hear(&news);
-    assert_eq!(other.state.value(), 2_000);
-    one.acknowledge(b, news.up_to);
-    assert!(one.news_for(b).is_none());
-    one.restart();
-    assert_eq!(
-        one.news_for(b).unwrap().delta,
-        one.state,
-        "it forgot what they have"
-    );
+    let mut both = [(set.clone(), Merkle), (set, Merkle)];
+    assert_eq!(talk(&mut both, 0, 1), 1);
+    both[0].0.remove(7);
+    both[1].0.set(id(1), 1_000, ());
+    assert!(talk(&mut both, 0, 1) <= 9);
+    assert_eq!((&both[0].0, both[0].0.keys().count()), (&both[1].0, 1_000));
 }

@@ -1,4 +1,4 @@
-//! Five small applications. Each is written once, for one value in front of it: with Raft all
+//! Six small applications. Each is written once, for one value in front of it: with Raft all
 //! requests come to it in one order, and without in the order in which a server hears of them.
 
 use raftworks_sim::{ClientId, ServerId, Time};
@@ -43,7 +43,7 @@ pub const APPS: [(&str, App); 6] = [
 ];
 
 /// What all applications keep.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, serde::Serialize)]
 pub struct Data {
     cart: AddWinsSet<String>,
     likes: GCounter,
@@ -79,6 +79,26 @@ impl Merge for Data {
         self.seats.merge(&other.seats);
         self.names.merge(&other.names);
         self.configuration.merge(&other.configuration);
+    }
+
+    fn parts(&self) -> Vec<Data> {
+        fn of<S: Merge>(whole: &S, field: fn(&mut Data) -> &mut S) -> Vec<Data> {
+            let alone = |part| {
+                let mut data = Data::default();
+                *field(&mut data) = part;
+                data
+            };
+            whole.parts().into_iter().map(alone).collect()
+        }
+        let parts = [
+            of(&self.cart, |it| &mut it.cart),
+            of(&self.likes, |it| &mut it.likes),
+            of(&self.account, |it| &mut it.account),
+            of(&self.seats, |it| &mut it.seats),
+            of(&self.names, |it| &mut it.names),
+            of(&self.configuration, |it| &mut it.configuration),
+        ];
+        parts.into_iter().flatten().collect()
     }
 
     fn knows(&self, other: &Data) -> bool {
@@ -207,10 +227,7 @@ impl App {
     /// have that knew of everything at once.
     pub(super) fn keeps(self, end: &Data, all: &Data) -> bool {
         match self {
-            App::Cart => {
-                let there = |it: &String| end.cart.keys().any(|other| other == it);
-                all.cart.keys().all(there)
-            }
+            App::Cart => all.cart.keys().all(|it| end.has_in_cart(it)),
             App::Likes => end.likes.value() == all.likes.value(),
             App::Bank => end.balance() >= 0,
             // One that was sold twice would be one too many.
@@ -242,7 +259,7 @@ impl App {
 
 impl Wish {
     /// Each third time a client puts back what it took, or takes back what it gave.
-    fn takes_back(&self) -> bool {
+    pub(super) fn takes_back(&self) -> bool {
         self.number.is_multiple_of(3)
     }
 }
@@ -250,6 +267,10 @@ impl Wish {
 impl Data {
     fn balance(&self) -> i64 {
         OPENING_BALANCE + self.account.value()
+    }
+
+    pub(super) fn has_in_cart(&self, thing: &str) -> bool {
+        self.cart.keys().any(|other| other == thing)
     }
 
     /// The configuration.

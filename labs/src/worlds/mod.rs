@@ -6,19 +6,17 @@
 //! `outcome`.
 
 mod app;
+mod guided;
 mod order;
 mod outcome;
 mod race;
 mod replicas;
 
 pub use app::{APPS, Answer, App, Shown, Version, Wish};
-pub use outcome::{Counts, Cut, Outcome, Verdicts};
-pub use race::play;
+pub use outcome::{Counts, Cut, Outcome, Traffic, Verdicts};
+pub use race::{play, play_each_way};
 
-use std::sync::Arc;
-
-use raftworks_sim::scenario::ParseError;
-use raftworks_sim::{Scenario, ServerId, Time};
+use raftworks_sim::{ServerId, Time};
 
 /// One world: what was asked for, what was answered, and what the servers showed.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -72,25 +70,6 @@ impl Course {
         let mut before = self.shown.iter().rev();
         let latest = before.find(|(at, id, _)| *id == server && *at <= time);
         latest.map(|(_, _, shown)| shown)
-    }
-}
-
-impl App {
-    /// The text of the scenario that shows what the application needs.
-    pub fn text(self) -> &'static str {
-        match self {
-            App::Cart => include_str!("../../../scenarios/worlds/cart.raft"),
-            App::Likes => include_str!("../../../scenarios/worlds/likes.raft"),
-            App::Bank => include_str!("../../../scenarios/worlds/bank.raft"),
-            App::Seats => include_str!("../../../scenarios/worlds/seats.raft"),
-            App::Name => include_str!("../../../scenarios/worlds/name.raft"),
-            App::Configuration => include_str!("../../../scenarios/worlds/configuration.raft"),
-        }
-    }
-
-    /// That scenario.
-    pub fn scenario(self) -> Result<Arc<Scenario>, ParseError> {
-        Scenario::parse(self.text()).map(Arc::new)
     }
 }
 

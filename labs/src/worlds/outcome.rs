@@ -1,6 +1,8 @@
 //! What came of it: who got an answer while the network was cut, what has to be put right
 //! afterwards, and whether the application kept its own rule.
 
+use std::collections::BTreeMap;
+
 use raftworks_sim::history::Told;
 use raftworks_sim::{Digest, ServerId, Time, World};
 
@@ -53,6 +55,16 @@ pub struct Verdicts {
     pub rule_held: bool,
     /// What it came to in the end.
     pub shows: Shown,
+    /// The requests that took something out of the cart in vain: it was put in elsewhere
+    /// meanwhile, and that wins.
+    pub undone: Vec<usize>,
+    /// How long the slowest answer took, of those that came.
+    pub slowest_us: Option<u64>,
+    /// The servers that count for `converged`.
+    pub servers: Vec<ServerId>,
+    /// Two runs with the same digest were the same. With Raft, it is that of the run at the
+    /// scenario's end.
+    pub digest: Digest,
 }
 
 /// What came of it in both worlds: with Raft first.
@@ -66,8 +78,21 @@ pub struct Outcome {
     pub courses: [Course; 2],
     /// What is true of it.
     pub verdicts: [Verdicts; 2],
-    /// Two runs with the same digest were the same.
-    pub digest: Digest,
+    /// What the replicas sent.
+    pub traffic: Traffic,
+    /// When the scenario ends.
+    pub until: Time,
+}
+
+/// What it took to keep the replicas equal.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Traffic {
+    /// How many messages were sent, lost ones included.
+    pub messages: u64,
+    /// What was in them, as postcard encodes it.
+    pub bytes: u64,
+    /// The most operations that waited at one server for those before them.
+    pub most_waiting: usize,
 }
 
 /// A world at its end.
@@ -75,6 +100,8 @@ pub(super) struct Ended {
     pub(super) course: Course,
     pub(super) data: Data,
     pub(super) converged: bool,
+    pub(super) servers: Vec<ServerId>,
+    pub(super) digest: Digest,
 }
 
 impl Outcome {
@@ -83,7 +110,7 @@ impl Outcome {
         world: &World,
         ended: [Ended; 2],
         cut: Option<Cut>,
-        digest: Digest,
+        traffic: Traffic,
     ) -> Outcome {
         let told = match world.linearizability(SEARCH_STEPS).told {
             Told::Linearizable => Some(true),
@@ -92,6 +119,7 @@ impl Outcome {
         };
         let explained = is_linearizable(app, &calls(&ended[1].course.requests));
         let mended_at = cut.as_ref().and_then(|cut| cut.until);
+        let took_us = |request: &Request| Some(request.told_at?.0 - request.at.0);
         let judge = |world: &Ended, is_linearizable| {
             let course = &world.course;
             let (conflicts, all) = replay(app, &course.requests);
@@ -103,6 +131,10 @@ impl Outcome {
                 rule_held: conflicts.is_empty() && app.keeps(&world.data, &all),
                 conflicts,
                 shows: app.shows(&world.data),
+                undone: undone(&course.requests, &world.data, &all),
+                slowest_us: course.requests.iter().filter_map(took_us).max(),
+                servers: world.servers.clone(),
+                digest: world.digest,
             }
         };
         let verdicts = [judge(&ended[0], told), judge(&ended[1], explained)];
@@ -111,7 +143,8 @@ impl Outcome {
             cut,
             verdicts,
             courses: ended.map(|world| world.course),
-            digest,
+            traffic,
+            until: world.scenario().until,
         }
     }
 
@@ -189,6 +222,17 @@ fn replay(app: App, requests: &[Request]) -> (Vec<usize>, Data) {
     };
     let conflicts = done.iter().filter_map(refuses).collect();
     (conflicts, data)
+}
+
+/// The last removal of each thing that is in the cart at the `end`, and not with `all` in order.
+fn undone(requests: &[Request], end: &Data, all: &Data) -> Vec<usize> {
+    let mut last = BTreeMap::new();
+    for (place, Request { wish, .. }) in requests.iter().enumerate() {
+        if wish.takes_back() && end.has_in_cart(&wish.key) && !all.has_in_cart(&wish.key) {
+            last.insert(&wish.key, place);
+        }
+    }
+    last.into_values().collect()
 }
 
 /// The servers in groups that reach each other, directly or by others.

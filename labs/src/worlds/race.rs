@@ -4,31 +4,51 @@
 use std::collections::BTreeMap;
 
 use raftworks_sim::{
-    Change, ClientId, Effect as Seen, EventKind, Index, Invocation, Run, ServerId, Time, World,
+    Change, ClientId, Effect as Seen, EventKind, Index, Invocation, Run, Selector, ServerId, Time,
+    World,
 };
+use serde::Serialize;
 
 use super::app::{App, Data, Wish};
 use super::outcome::{Cut, Ended, Outcome, sides};
 use super::replicas::{Replicas, running};
 use super::{Course, Effect, Request};
+use crate::crdt::sync::{Deltas, Merkle, Operations, Protocol, States};
 
-/// How long clients may still wait for an answer after the scenario's end.
+/// How long clients may still wait for an answer after the scenario's end, at least.
 const PATIENCE_US: u64 = 5_000_000;
 
 /// Gives the requests of a run's clients to both worlds, until its scenario ends and they have
 /// their answers. What the reader did in the run happens in both.
 pub fn play(app: App, run: Run) -> Outcome {
-    let until = run.scenario().until;
-    let mut race = Race::new(app, run);
+    play_by::<Deltas<Data>>(app, run)
+}
+
+/// The same with each way in which replicas can hear of each other, and its name.
+pub fn play_each_way(app: App, run: &Run) -> [(&'static str, Outcome); 4] {
+    [
+        ("whole states", play_by::<States<Data>>(app, run.fork())),
+        ("deltas", play(app, run.fork())),
+        ("operations", play_by::<Operations<Data>>(app, run.fork())),
+        ("Merkle tree", play_by::<Merkle>(app, run.fork())),
+    ]
+}
+
+fn play_by<P: Protocol<Data, Message: Serialize>>(app: App, run: Run) -> Outcome {
+    let (until, mut digest) = (run.scenario().until, run.world().digest());
+    let mut race = Race::<P>::new(app, run);
     while let Some(next) = race.run.next_time() {
         race.is_over = next > until;
         let is_done = || race.raft.all_are_told() && race.raft.are_equal(race.run.world());
-        if next > until.after_us(PATIENCE_US) || (race.is_over && is_done()) {
+        if next > until.after_us(PATIENCE_US.max(until.0)) || (race.is_over && is_done()) {
             break;
         }
         race.replicas.run_until(race.run.world(), next);
         race.step();
         race.look_whether_they_agree();
+        if !race.is_over {
+            digest = race.run.world().digest();
+        }
     }
     let are_equal = race.replicas.settle(race.run.world());
     let converged = race.raft.are_equal(race.run.world());
@@ -37,34 +57,46 @@ pub fn play(app: App, run: Run) -> Outcome {
         data: latest.map(|it| it.data.clone()).unwrap_or_default(),
         course: race.raft.course,
         converged,
+        digest,
+        servers: applying(race.run.world()).collect(),
     };
     let without = Ended {
         data: race.replicas.all_known(),
         course: race.replicas.course,
         converged: are_equal,
+        digest: digest.and(&race.replicas.digest),
+        servers: running(race.run.world()).collect(),
     };
-    let digest = race.run.world().digest().and(&race.replicas.digest);
     Outcome::new(
         app,
         race.run.world(),
         [with_raft, without],
         race.cut,
-        digest,
+        race.replicas.traffic,
     )
 }
 
-struct Race {
+/// The servers that run and get the commands of the log: members that are no witnesses.
+fn applying(world: &World) -> impl Iterator<Item = ServerId> {
+    let members = [Selector::Voters, Selector::Learners]
+        .map(|it| world.resolve(&it))
+        .concat();
+    let witnesses = world.resolve(&Selector::Witnesses);
+    running(world).filter(move |id| members.contains(id) && !witnesses.contains(id))
+}
+
+struct Race<P: Protocol<Data>> {
     run: Run,
     raft: Machines,
-    replicas: Replicas,
+    replicas: Replicas<P>,
     /// The first cut.
     cut: Option<Cut>,
     /// Whether the scenario has ended: nobody asks for anything new.
     is_over: bool,
 }
 
-impl Race {
-    fn new(app: App, run: Run) -> Race {
+impl<P: Protocol<Data, Message: Serialize>> Race<P> {
+    fn new(app: App, run: Run) -> Race<P> {
         let servers = run.world().hosts().len();
         let mut race = Race {
             raft: Machines::new(app, servers),
@@ -169,12 +201,11 @@ impl Race {
 
     fn look_whether_they_agree(&mut self) {
         let now = self.run.world().now();
-        let mut running = self.run.world().hosts().iter().filter(|host| host.is_up());
         let goal = self.raft.goal;
         let knows = |id: ServerId| self.raft.machine(id).map(|it| it.applied) >= goal;
         if goal.is_some()
             && self.raft.course.agreed_at.is_none()
-            && running.all(|it| knows(it.id()))
+            && applying(self.run.world()).all(knows)
         {
             self.raft.course.agreed_at = Some(now);
         }
@@ -265,7 +296,7 @@ impl Machines {
 
     /// Whether all servers that run have the same.
     fn are_equal(&self, world: &World) -> bool {
-        let mut running = running(world).filter_map(|id| self.data(id));
+        let mut running = applying(world).filter_map(|id| self.data(id));
         let first = running.next();
         running.all(|data| Some(data) == first)
     }

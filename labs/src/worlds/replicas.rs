@@ -4,11 +4,12 @@
 use std::collections::BTreeMap;
 
 use raftworks_sim::{Address, ServerId, Time, World};
+use serde::Serialize;
 
 use super::app::{App, Data};
-use super::{Course, Effect, Request};
+use super::{Course, Effect, Request, Traffic};
 use crate::crdt::Merge;
-use crate::crdt::sync::{News, Replica};
+use crate::crdt::sync::Protocol;
 
 /// How often a server tells others what is new.
 const GOSSIP_US: u64 = 50_000;
@@ -20,46 +21,51 @@ const PATIENCE_US: u64 = 100_000;
 const SETTLES_US: u64 = 60_000_000;
 
 /// What is about to happen.
-enum Coming {
+enum Coming<M> {
     /// A request is on the disk of its server.
-    Ask(usize),
+    Request(usize),
     /// A server tells others what is new.
     Gossip,
     /// What a server was told arrives.
-    Hear {
-        from: ServerId,
-        news: Box<News<Data>>,
-    },
-    /// A server hears that another one has that.
-    Acknowledge { from: ServerId, up_to: u64 },
+    Hear { from: ServerId, message: M },
 }
 
-pub(super) struct Replicas {
+/// In order of time; the second number tells apart what happens at the same time.
+type Agenda<M> = BTreeMap<(Time, u64), (ServerId, Coming<M>)>;
+
+pub(super) struct Replicas<P: Protocol<Data>> {
     app: App,
-    servers: Vec<Replica<Data>>,
+    servers: Vec<Replica<P>>,
     /// How often each server had been started when it was last looked at.
     incarnations: Vec<u32>,
-    /// In order of time; the second number tells apart what happens at the same time.
-    coming: BTreeMap<(Time, u64), (ServerId, Coming)>,
+    coming: Agenda<P::Message>,
     /// Counts all that is planned, and all that takes effect.
     count: u64,
     /// All that was known anywhere when the cut was mended.
     goal: Option<Data>,
     pub(super) course: Course,
+    pub(super) traffic: Traffic,
     /// What happened, for the digest.
     pub(super) digest: Vec<u64>,
 }
 
-impl Replicas {
-    pub(super) fn new(app: App, servers: usize) -> Replicas {
+#[derive(Default)]
+struct Replica<P> {
+    state: Data,
+    protocol: P,
+}
+
+impl<P: Protocol<Data, Message: Serialize>> Replicas<P> {
+    pub(super) fn new(app: App, servers: usize) -> Self {
         let mut all = Replicas {
             app,
-            servers: vec![Replica::default(); servers],
+            servers: (0..servers).map(|_| Replica::default()).collect(),
             incarnations: vec![0; servers],
             coming: BTreeMap::new(),
             count: 0,
             goal: None,
             course: Course::default(),
+            traffic: Traffic::default(),
             digest: Vec::new(),
         };
         for id in 1..=servers as u64 {
@@ -75,7 +81,7 @@ impl Replicas {
         self.servers.get(place).map(|replica| &replica.state)
     }
 
-    fn plan(&mut self, at: Time, server: ServerId, what: Coming) {
+    fn plan(&mut self, at: Time, server: ServerId, what: Coming<P::Message>) {
         self.count += 1;
         self.coming.insert((at, self.count), (server, what));
     }
@@ -83,12 +89,12 @@ impl Replicas {
     /// A client asks the server that it is beside.
     pub(super) fn ask(&mut self, world: &World, request: Request) {
         let (client, near) = (Address::Client(request.wish.client), request.near);
-        let arrives = world.arrival(client, Address::Server(near), request.at);
+        let arrives = world.arrival(client, Address::Server(near), request.at, 0);
         let written = arrives.and_then(|at| world.written(near, at));
         let at = written.unwrap_or(request.at.after_us(PATIENCE_US));
         let place = self.course.requests.len();
         self.course.requests.push(request);
-        self.plan(at, near, Coming::Ask(place));
+        self.plan(at, near, Coming::Request(place));
     }
 
     /// Lets happen what does before this time. The cluster is as it was left.
@@ -105,7 +111,8 @@ impl Replicas {
     pub(super) fn settle(&mut self, world: &World) -> bool {
         let (end, mut now) = (world.now().after_us(SETTLES_US), world.now());
         loop {
-            let asks = |(_, what): &(ServerId, Coming)| matches!(what, Coming::Ask(_));
+            let asks =
+                |(_, what): &(ServerId, Coming<P::Message>)| matches!(what, Coming::Request(_));
             let is_quiet = !self.coming.values().any(asks);
             if now >= end || (is_quiet && self.are_equal(world)) {
                 return self.are_equal(world);
@@ -135,44 +142,52 @@ impl Replicas {
         all
     }
 
-    fn happen(&mut self, world: &World, now: Time, server: ServerId, what: Coming) {
+    fn happen(&mut self, world: &World, now: Time, server: ServerId, what: Coming<P::Message>) {
         let (Some(host), place) = (world.host(server), server.0 as usize - 1) else {
             return;
         };
         if std::mem::replace(&mut self.incarnations[place], host.incarnation())
             != host.incarnation()
         {
-            self.servers[place].restart();
+            self.servers[place].protocol.restart();
         }
         if !host.is_up() || host.is_paused() {
             return self.put_off(now, server, what, host.is_up());
         }
         match what {
-            Coming::Ask(request) => self.answer(world, now, server, request),
+            Coming::Request(request) => self.answer(world, now, server, request),
             Coming::Gossip => self.gossip(world, now, server),
-            Coming::Hear { from, news } => {
-                self.servers[place].hear(&news);
+            Coming::Hear { from, message } => {
+                let Replica { state, protocol } = &mut self.servers[place];
+                let answer = protocol.receive(state, from, message);
+                self.traffic.most_waiting = protocol.waiting().max(self.traffic.most_waiting);
                 self.look(world, now, server);
-                let arrives = world.arrival(Address::Server(server), Address::Server(from), now);
-                if let Some(at) = arrives {
-                    let up_to = news.up_to;
-                    self.plan(
-                        at,
-                        from,
-                        Coming::Acknowledge {
-                            from: server,
-                            up_to,
-                        },
-                    );
+                if let Some(answer) = answer {
+                    self.send(world, now, (server, from), answer);
                 }
             }
-            Coming::Acknowledge { from, up_to } => self.servers[place].acknowledge(from, up_to),
+        }
+    }
+
+    fn send(
+        &mut self,
+        world: &World,
+        now: Time,
+        (from, to): (ServerId, ServerId),
+        message: P::Message,
+    ) {
+        let bytes = postcard::to_allocvec(&message).map_or(0, |it| it.len() as u64);
+        self.traffic.messages += 1;
+        self.traffic.bytes += bytes;
+        if let Some(at) = world.arrival(Address::Server(from), Address::Server(to), now, bytes) {
+            self.digest.extend([now.0, from.0, to.0, at.0]);
+            self.plan(at, to, Coming::Hear { from, message });
         }
     }
 
     /// The server is down, or stalled: clients ask again, and messages are lost or wait.
-    fn put_off(&mut self, now: Time, server: ServerId, what: Coming, is_up: bool) {
-        let waits = is_up || matches!(what, Coming::Ask(_) | Coming::Gossip);
+    fn put_off(&mut self, now: Time, server: ServerId, what: Coming<P::Message>, is_up: bool) {
+        let waits = is_up || matches!(what, Coming::Request(_) | Coming::Gossip);
         if waits {
             self.plan(now.after_us(PATIENCE_US), server, what);
         }
@@ -183,7 +198,7 @@ impl Replicas {
         let request = &mut self.course.requests[place];
         let (answer, delta) = self.app.ask(&mut replica.state, server, now, &request.wish);
         if let Some(delta) = delta {
-            replica.changed(delta);
+            replica.protocol.changed(server, delta);
         }
         let client = Address::Client(request.wish.client);
         self.digest
@@ -194,7 +209,7 @@ impl Replicas {
             at: now,
             answer,
         });
-        request.told_at = world.arrival(Address::Server(server), client, now);
+        request.told_at = world.arrival(Address::Server(server), client, now, 0);
         self.look(world, now, server);
     }
 
@@ -210,22 +225,10 @@ impl Replicas {
         for &to in chosen {
             let replica = &mut self.servers[server.0 as usize - 1];
             if let Some(delta) = self.app.help(&mut replica.state, server, to) {
-                replica.changed(delta);
+                replica.protocol.changed(server, delta);
             }
-            let Some(news) = replica.news_for(to) else {
-                continue;
-            };
-            let arrives = world.arrival(Address::Server(server), Address::Server(to), now);
-            if let Some(at) = arrives {
-                self.digest.extend([now.0, server.0, to.0, at.0]);
-                self.plan(
-                    at,
-                    to,
-                    Coming::Hear {
-                        from: server,
-                        news: Box::new(news),
-                    },
-                );
+            if let Some(message) = replica.protocol.gossip(&replica.state, to) {
+                self.send(world, now, (server, to), message);
             }
         }
         self.plan(now.after_us(GOSSIP_US), server, Coming::Gossip);

@@ -2,12 +2,14 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::{Run, Scenario};
+use raftworks_sim::{Fate, Run, Scenario, World};
 
 use super::*;
 
 fn run(app: App, scenario: Arc<Scenario>, seed: u64) -> Outcome {
-    play(app, Run::new(scenario, seed))
+    let mut scenario = Arc::unwrap_or_clone(scenario);
+    scenario.cluster.application = Some(app.name());
+    play(app, Run::new(Arc::new(scenario), seed))
 }
 
 const SEEDS: u64 = 20;
@@ -122,7 +124,7 @@ fn no_seat_is_sold_twice() {
 
 #[test]
 fn the_same_run_comes_out_again() {
-    let digest = |seed| run(App::Likes, App::Likes.scenario().unwrap(), seed).digest;
+    let digest = |seed| run(App::Likes, App::Likes.scenario().unwrap(), seed).verdicts[1].digest;
     assert_eq!(digest(1), digest(1));
     assert_ne!(digest(1), digest(2));
 }
@@ -168,4 +170,72 @@ fn servers_that_stay_apart_are_not_equal() {
     let text = "until 4s\nclient near 4 every 100ms\nat 1s partition 1 2 | 3 4 5\n";
     let outcome = run(App::Likes, Arc::new(Scenario::parse(text).unwrap()), 1);
     assert_eq!(outcome.verdicts.map(|it| it.converged), [false, false]);
+}
+
+fn parsed(text: &str) -> Arc<Scenario> {
+    Arc::new(Scenario::parse(text).unwrap())
+}
+
+#[test]
+fn both_worlds_meet_the_same_delays_and_losses() {
+    let mut world = World::new(
+        parsed("application likes\nlatency 1ms..40ms\nloss 30%\n"),
+        1,
+    );
+    let mut lost = 0;
+    for _ in 0..2_000 {
+        world.step();
+        for flight in world.flights() {
+            let with_raft = (flight.fate == Fate::Arrives).then_some(flight.ends_at);
+            let without = world.arrival(flight.id.from, flight.id.to, flight.sent_at, 0);
+            assert_eq!(with_raft, without);
+            lost += usize::from(without.is_none());
+        }
+    }
+    assert!(lost > 100);
+}
+
+#[test]
+fn every_way_of_telling_each_other_ends_with_equal_replicas() {
+    for (name, app) in APPS {
+        let text = format!("{}loss 20%\nat 3s crash 1\nat 4s restart 1\n", app.text());
+        let run = Run::new(parsed(&text), 1);
+        assert_eq!(App::of(run.scenario()), Some(app));
+        let all = play_each_way(app, &run);
+        for (way, outcome) in &all {
+            assert!(outcome.verdicts[1].converged, "{name} by {way}");
+        }
+        assert!(all[1].1.traffic.bytes < all[0].1.traffic.bytes, "{name}");
+    }
+    assert_eq!(APPS.map(|it| it.0), raftworks_sim::world::APPLICATIONS);
+}
+
+#[test]
+fn an_application_takes_the_cluster_as_it_is_now() {
+    let text = "servers 9\nmembers 2 3 4 5 6 7 8\nelection-timeout 1s..2s\nrule one-vote off\nat 1s set 2 -> 8 latency 90ms\n";
+    let mut own = Run::new(parsed(text), 1);
+    own.seek_time(Time(3_000_000));
+    let text = App::Bank.on(own.world()).unwrap().to_string();
+    for line in [
+        "link 1 -> 7 latency 90ms",
+        "at 14s partition 1 2 3 | 4 5 6 7",
+    ] {
+        assert!(text.contains(line) && !text.contains("rule"), "{text}");
+    }
+    let shows = run(App::Bank, parsed(&text), 1).verdicts.map(|it| it.shows);
+    assert_eq!(shows, [Shown::Money(20), Shown::Money(-60)]);
+    assert_eq!(App::Bank.on(&World::new(parsed("servers 2"), 1)), None);
+}
+
+#[test]
+fn what_is_put_in_wins_over_what_is_taken_out_elsewhere() {
+    let text = "until 4s\nclient near 1 every 1100ms keys 1\nclient near 4 every 2500ms keys 1\nat 2s partition 1 2 | 3 4 5\nat 3500ms heal\n";
+    let [raft, crdt] = run(App::Cart, parsed(text), 1).verdicts;
+    assert_eq!((raft.undone, crdt.undone), (vec![], vec![3]));
+}
+
+#[test]
+fn servers_without_commands_need_not_agree() {
+    let text = "members 1 2 3 witnesses 3\nuntil 2s\nclient near 1 every 300ms\n";
+    assert!(run(App::Likes, parsed(text), 1).verdicts[0].converged);
 }

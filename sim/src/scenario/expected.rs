@@ -94,6 +94,7 @@ things! {
     Lease: "drift and a percentage, or off",
     Backoff: "redraw, exponential, candidates or both",
     Limited: "what is limited",
+    Application: "cart, likes, bank, seats, name or configuration",
     Protection: "off, keys, numbers, encryption or signatures",
     LinkChange: "what changes: latency, loss, duplicate, \u{2026}",
     MessageKind: "a kind of message",

@@ -430,6 +430,9 @@ fn cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Result {
             _ => writeln!(f, "option {setting}")?,
         }
     }
+    if let Some(name) = cluster.application {
+        writeln!(f, "application {name}")?;
+    }
     for client in &cluster.clients {
         writeln!(f, "client {client}")?;
     }

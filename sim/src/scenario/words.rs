@@ -265,7 +265,7 @@ pub(super) const TOPICS: [(&str, Topic); 9] = [
 ];
 
 /// What a line begins with.
-pub(super) const STATEMENTS: [&str; 23] = [
+pub(super) const STATEMENTS: [&str; 24] = [
     "title",
     "about",
     "servers",
@@ -278,6 +278,7 @@ pub(super) const STATEMENTS: [&str; 23] = [
     "loss",
     "duplicate",
     "disk",
+    "application",
     "client",
     "log",
     "link",
@@ -292,7 +293,7 @@ pub(super) const STATEMENTS: [&str; 23] = [
 ];
 
 /// Lines that a scenario has at most once.
-pub(super) const SINGLE: [&str; 12] = [
+pub(super) const SINGLE: [&str; 13] = [
     "title",
     "about",
     "servers",
@@ -304,6 +305,7 @@ pub(super) const SINGLE: [&str; 12] = [
     "loss",
     "duplicate",
     "disk",
+    "application",
     "members",
 ];
 

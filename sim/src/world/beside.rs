@@ -12,7 +12,20 @@ use crate::lognormal::KnownCurve;
 /// Stands where a message of Raft has its kind: no draw for one is that for the other.
 const NO_MESSAGE: u64 = u64::MAX;
 
+/// For so long, a link treats all messages alike where an application runs.
+const SPELL_US: u64 = 10_000;
+
+/// The applications that can run on a cluster twice: with Raft, and beside it without. Delays
+/// and losses are then drawn by link and time, so that both meet the same network.
+pub const APPLICATIONS: [&str; 6] = ["cart", "likes", "bank", "seats", "name", "configuration"];
+
 impl World {
+    /// What is drawn by, for any message that leaves on this link at this time.
+    pub(super) fn key_by_time(&self, from: Address, to: Address, at: Time) -> [u64; 4] {
+        let ends = (self.end_place(from) as u64) << 32 | self.end_place(to) as u64;
+        [ends, NO_MESSAGE, at.0 / SPELL_US, 0]
+    }
+
     /// Whether one of the two is a client beside a server that does not reach the other.
     pub(super) fn is_out_of_reach(&self, from: Address, to: Address) -> bool {
         let (client, server, asks) = match (from, to) {
@@ -31,11 +44,10 @@ impl World {
 
     /// When a message of another program arrives that leaves at this time, as the links are
     /// now. `None`: it is lost. What is drawn depends on the link and on the time alone.
-    pub fn arrival(&self, from: Address, to: Address, at: Time) -> Option<Time> {
-        let ends = (self.end_place(from) as u64) << 32 | self.end_place(to) as u64;
+    pub fn arrival(&self, from: Address, to: Address, at: Time, bytes: u64) -> Option<Time> {
         let mut link = self.links.get(self.link_place(from, to))?.clone();
-        let key = [ends, NO_MESSAGE, at.0, 0];
-        let Travel { takes_us, fate } = link.travel(self.draw, key, at, 0);
+        let key = self.key_by_time(from, to, at);
+        let Travel { takes_us, fate } = link.travel(self.draw, key, at, bytes);
         let arrives = fate == Fate::Arrives && !link.clogged && !self.is_out_of_reach(from, to);
         arrives.then(|| at.after_us(takes_us))
     }

@@ -412,6 +412,9 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
                         ..LinkSettings::default()
                     },
                     disk,
+                    application: raftworks_sim::world::APPLICATIONS
+                        .get(heartbeat_us as usize % 12)
+                        .copied(),
                     clients,
                     logs: logs
                         .into_iter()

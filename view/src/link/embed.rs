@@ -7,7 +7,7 @@ use super::{
     Link, LinkError, Pairs, Source, Wanted, decode, number, pairs, shorten, source, value,
 };
 use crate::embedding::{CONTROLS, Controls, Embedding, VIEWS, View, find};
-use crate::{pace, words};
+use crate::{pace, words, worlds};
 
 /// What the address of an embed asks for.
 #[derive(Clone, PartialEq, Debug)]
@@ -39,7 +39,8 @@ pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
         Some(_) => Some(decode(fragment)?),
         None => None,
     };
-    let (source, _) = source(&pairs)?;
+    let (source, scenario) = source(&pairs)?;
+    let has_worlds = scenario.cluster.application.is_some() && value(&pairs, "views").is_none();
     let start = match value(&pairs, "start") {
         None => Time(0),
         Some(text) => {
@@ -48,6 +49,7 @@ pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
         }
     };
     let speed = match value(&pairs, "speed") {
+        None if has_worlds => pace::clamp_speed(worlds::speed(&scenario)),
         None => pace::DEFAULT_SPEED,
         Some(text) => match thousandths(text) {
             Some(speed) if speed > 0 => pace::clamp_speed(f64::from(speed) / 1000.0),
@@ -73,7 +75,11 @@ pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
             .filter(|theme| *theme != "auto")
             .map(str::to_owned),
         embedding: Embedding {
-            views: views(&pairs)?,
+            views: if has_worlds {
+                vec![View::Worlds]
+            } else {
+                views(&pairs)?
+            },
             controls: controls(&pairs)?,
         },
     })

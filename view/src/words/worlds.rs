@@ -1,6 +1,7 @@
 //! The laboratory in which applications run with Raft and without.
 
 use super::text::Text;
+use raftworks_labs::worlds::App;
 
 /// The texts of this file.
 pub struct Worlds {
@@ -21,6 +22,7 @@ pub struct Worlds {
     pub refused: &'static str,
     /// What stands beside that.
     pub side: Text<1>,
+    pub side_of_one: &'static str,
     pub agree_on: &'static str,
     pub not_yet: &'static str,
     /// What a server shows.
@@ -29,7 +31,7 @@ pub struct Worlds {
     pub both: &'static str,
     pub nobody: &'static str,
     /// The sentences that all applications share.
-    pub soon: &'static str,
+    pub soon: Text<2>,
     pub is_cut: &'static str,
     pub the_difference: &'static str,
     pub in_time: &'static str,
@@ -37,22 +39,53 @@ pub struct Worlds {
     pub mend: &'static str,
     /// For whoever mended the network before anything went wrong.
     pub again: &'static str,
-    /// The applications, in the order in which they are shown.
-    pub apps: [AppWords; 6],
+    /// Where a run goes otherwise than the application's own scenario.
+    pub same_requests: &'static str,
+    pub rule_held: &'static str,
+    pub rule_broken: &'static str,
+    pub not_equal: &'static str,
+    pub too_long: &'static str,
+    /// What can be said in the end.
+    pub verdicts: &'static str,
+    pub slowest: &'static str,
+    pub caught_up: &'static str,
+    pub converged: &'static str,
+    pub linearizable: &'static str,
+    pub yes: &'static str,
+    pub no: &'static str,
+    pub unknown: &'static str,
+    /// A time, a server, and what went wrong there.
+    pub conflict_at: Text<3>,
+    pub more_conflicts: Text<1>,
+    pub apps: Apps,
 }
 
+texts_of! { Apps(AppWords) for App {
+    bank: App::Bank,
+    likes: App::Likes,
+    name: App::Name,
+    seats: App::Seats,
+    cart: App::Cart,
+    configuration: App::Configuration,
+} }
+
 /// What is said of an application.
+#[derive(Clone, Copy)]
 pub struct AppWords {
     /// What it is.
     pub is: &'static str,
     /// Before anything happens.
     pub before: &'static str,
     /// Both sides of the cut have asked.
-    pub harm: &'static str,
+    pub during: &'static str,
     /// All agree again.
     pub after: &'static str,
     /// What to take away.
     pub lesson: &'static str,
+    /// What must always be so.
+    pub rule: &'static str,
+    /// What a client did that has to be put right, where that can happen.
+    pub conflict: Option<Text<1>>,
     /// What a client gets.
     pub gets: Option<&'static str>,
     /// Goes there.

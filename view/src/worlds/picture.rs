@@ -1,7 +1,7 @@
 //! Both worlds as a picture: beside each other, or one below the other where there is less
-//! room. Two servers stand above the cut, and three below.
+//! room. Servers stand on a ring, side after side of the cut, the first one on top.
 
-use std::f64::consts::PI;
+use std::f64::consts::TAU;
 
 use super::{Fact, WorldView, WorldsView};
 use crate::fixed::tenths;
@@ -9,8 +9,8 @@ use crate::picture::Point;
 use crate::picture::svg::{Anchor, Drawing};
 use crate::words;
 
-/// Where the servers stand around the middle, as parts of half a turn.
-const PLACES: [f64; 5] = [-0.7, -0.3, 0.08, 0.5, 0.92];
+/// Of more servers than this, each side shows its first ones.
+const MOST_SERVERS: usize = 9;
 /// The size in which one world is drawn as it was designed.
 const DESIGNED: (f64, f64) = (400.0, 520.0);
 
@@ -79,40 +79,36 @@ impl Area {
             Anchor::Start,
             world.name,
         );
-        for (server, turn) in world.servers.iter().zip(PLACES) {
-            let (sine, cosine) = (turn * PI).sin_cos();
-            let at = middle.plus(radius * cosine, radius * sine);
-            drawing.circle(class("purse", server), at, 37.0 * scale, None);
-            // A long word must stay inside.
-            let size = if server.text.chars().count() > 5 {
-                15.0
-            } else {
-                18.0
-            };
-            let below = at.plus(0.0, 6.0 * scale);
-            drawing.text(
-                class("holds", server),
-                below,
-                (size * scale).max(11.0),
-                Anchor::Middle,
-                &server.text,
-            );
+        let all: usize = world.sides.iter().map(Vec::len).sum();
+        let shown = |side: &Vec<Fact>| {
+            (side.len() * MOST_SERVERS / all.max(1))
+                .max(1)
+                .min(side.len())
+        };
+        let counts: Vec<usize> = world.sides.iter().map(shown).collect();
+        let step = TAU / counts.iter().sum::<usize>().max(2) as f64;
+        let size = (37.0 * scale).min(radius * (step / 2.0).sin() - 2.0);
+        let on_ring = |angle: f64, far: f64| middle.plus(far * angle.sin(), -far * angle.cos());
+        // Clockwise from the top.
+        let mut angle = -step * counts.first().copied().unwrap_or(0) as f64 / 2.0;
+        let mut borders = Vec::new();
+        for (side, count) in world.sides.iter().zip(counts) {
+            borders.push(on_ring(angle, radius * 1.3));
+            for server in &side[..count] {
+                purse(server, on_ring(angle + step / 2.0, radius), size, drawing);
+                angle += step;
+            }
         }
         if is_cut {
-            let [left, right] = [-1.28, 1.28].map(|part| middle.x + radius * part);
-            let [ends, top] = [0.3, 0.42].map(|part| middle.y - radius * part);
-            let path = format!(
-                "M{} {}Q{} {} {} {}",
-                tenths(left),
-                tenths(ends),
-                tenths(middle.x),
-                tenths(top),
-                tenths(right),
-                tenths(ends)
-            );
-            drawing.path("divides", &path, None);
+            drawing.path("divides", &cut(&borders, middle), None);
         }
-        let notes = [-radius * 0.81 - 54.0 * scale, radius + 62.0 * scale];
+        if borders.len() != 2 {
+            return;
+        }
+        let notes = [
+            -radius - size - 10.0 * scale,
+            radius + size + 10.0 + 14.0 * scale,
+        ];
         let nothing = words::worlds().nobody;
         let told = world.told.iter().zip(notes);
         for (told, down) in told.filter(|(told, _)| told.text != nothing) {
@@ -126,6 +122,37 @@ impl Area {
             );
         }
     }
+}
+
+/// A server, with what it shows.
+fn purse(server: &Fact, at: Point, radius: f64, drawing: &mut Drawing) {
+    drawing.circle(class("purse", server), at, radius, None);
+    // A long word must stay inside.
+    let part = if server.text.chars().count() > 5 {
+        0.4
+    } else {
+        0.49
+    };
+    let size = (radius * part).max(11.0);
+    drawing.text(
+        class("holds", server),
+        at.plus(0.0, size / 3.0),
+        size,
+        Anchor::Middle,
+        &server.text,
+    );
+}
+
+/// One curve between two sides; between more, a line from the middle to each border.
+fn cut(borders: &[Point], middle: Point) -> String {
+    let at = |point: &Point| format!("{} {}", tenths(point.x), tenths(point.y));
+    if let [left, right] = borders {
+        return format!("M{}Q{} {}", at(left), at(&middle), at(right));
+    }
+    let spokes = borders
+        .iter()
+        .map(|end| ["M", &at(&middle), "L", &at(end)].concat());
+    spokes.collect()
 }
 
 fn class(name: &'static str, fact: &Fact) -> &'static str {

@@ -1,7 +1,5 @@
 //! What the room says and draws at its moments.
 
-use raftworks_sim::Run;
-
 use super::*;
 use crate::words::{Language, choose};
 
@@ -35,7 +33,7 @@ fn an_account_is_told_step_by_step() {
     assert!(harm.headline.contains("twice"), "{}", harm.headline);
     assert_eq!(cells(&harm.rows[0]), ["waits", "gets 80\u{a0}€"]);
     assert_eq!(cells(&harm.rows[1]), ["gets 80\u{a0}€"; 2]);
-    let bad = |world: &WorldView| world.servers.iter().filter(|it| it.is_bad).count();
+    let bad = |world: &WorldView| world.sides.iter().flatten().filter(|it| it.is_bad).count();
     assert_eq!(
         harm.worlds.each_ref().map(bad),
         [0, 3],
@@ -51,7 +49,6 @@ fn an_account_is_told_step_by_step() {
 fn each_application_ends_with_its_lesson_in_every_language() {
     for app in ORDER {
         let outcome = outcome(app);
-        assert_eq!(app_of(&app.scenario().unwrap().title), Some(app));
         let lessons = words::LANGUAGES.map(|language| {
             if language == Language::German {
                 words::choose_with(language, words::german());
@@ -61,7 +58,7 @@ fn each_application_ends_with_its_lesson_in_every_language() {
             let view = at(&outcome, 9_900);
             choose(Language::English);
             assert!(view.is_over, "{app:?}");
-            let is_right = view.worlds[1].servers.iter().all(|it| !it.is_bad);
+            let is_right = view.worlds[1].sides.iter().flatten().all(|it| !it.is_bad);
             assert_eq!(
                 is_right,
                 matches!(app, App::Likes | App::Seats | App::Cart),
@@ -84,4 +81,43 @@ fn the_picture_has_all_servers_in_both_worlds() {
         assert!(!drawn.contains("NaN") && !drawn.contains("inf"));
     }
     assert_eq!(draw(&view, (0.0, 0.0)), "");
+}
+
+/// Whatever the reader played before they came here.
+#[test]
+fn each_lesson_comes_out_on_the_cluster_of_each_scenario() {
+    for file in crate::scenarios::LIST {
+        let own = crate::run_of(file.text(), 1_000_000);
+        for app in [App::Bank, App::Likes] {
+            let run = Run::new(Arc::new(app.on(own.world()).expect(file.key)), 1);
+            let view = at(&super::outcome(&run).expect(file.key), 3_600_000);
+            assert_eq!(
+                view.more,
+                words::worlds().apps.of(app).lesson,
+                "{}",
+                file.key
+            );
+            assert!(view.is_over && !draw(&view, (360.0, 420.0)).contains("NaN"));
+        }
+    }
+}
+
+#[test]
+fn another_scenario_is_told_as_it_goes() {
+    let of = |text: &str| super::outcome(&crate::run_of(&format!("application bank\n{text}"), 0));
+    let clients = [1, 3, 5]
+        .map(|id| format!("client near {id} pause 3s\n"))
+        .concat();
+    let three = format!("{clients}until 5s\nat 1s partition 1 2 | 3 4 | 5\n");
+    let words = words::worlds();
+    assert_eq!(at(&of(&three).unwrap(), 9_000).headline, words.not_equal);
+    let end = at(&of(&(three + "at 4s heal")).unwrap(), 9_000);
+    assert_eq!((end.headline, end.conflicts.len()), (words.rule_broken, 2));
+    assert!(end.more.ends_with("that were gone."), "{}", end.more);
+    assert_eq!(cells(&end.verdicts[0]), ["yes", "no"]);
+    assert_eq!(
+        at(&of("servers 1").unwrap(), 0).headline,
+        words.same_requests
+    );
+    assert_eq!(of("client every 1ms\nuntil 3600s"), None);
 }

@@ -134,7 +134,7 @@ fn title(dialog: Dialog) -> &'static str {
 /// The link to this moment, copied at once where the browser allows it.
 #[component]
 fn Share(ui: &Ui) -> Html {
-    // What somebody else embeds is the cluster, and not the laboratory.
+    // An embed has no rooms.
     let bare = use_memo((), |()| ui.player.link());
     let link = use_memo((), |()| match bare.split_once('#') {
         Some((address, moment)) if ui.page.room.is_in(Room::Labs) => {

@@ -58,6 +58,8 @@ pub(crate) struct Lazy {
     pub(crate) labs: fn(&Ui, Rc<LabView>) -> Html,
     /// A laboratory that has a picture of its own.
     pub(crate) laboratory: fn(&Ui) -> Html,
+    /// An application with Raft and without, in an embed.
+    pub(crate) worlds: fn(&Ui) -> Html,
     /// What the reader asks in a laboratory, for a link.
     pub(crate) lab_query: fn(&Page) -> String,
     /// Does a job, and tells how it stands.
@@ -92,6 +94,7 @@ fn all() -> Lazy {
         take_away: break_it::take_away,
         what_if: raftworks_view::labs::lab,
         labs: labs::room,
+        worlds: worlds::room,
         laboratory: |ui| match ui.page.room {
             Room::Speed => speed::room(ui),
             Room::Timeouts => timeouts::room(ui),

@@ -1,4 +1,4 @@
-//! *Labs*: do I need Raft? An application runs in the player, beside the reader's own cluster,
+//! *Labs*: do I need Raft? An application runs on a copy of the reader's cluster,
 //! and its picture shows two worlds: what the player plays, and the same without Raft.
 
 use std::cell::RefCell;
@@ -8,9 +8,9 @@ use std::sync::Arc;
 use raftworks_sim::{Action, Run, RunAction, Scenario, Time};
 use raftworks_view::command::Command;
 use raftworks_view::pace::Pace as Speed;
-use raftworks_view::words::{self, AppWords};
+use raftworks_view::words::{self};
 use raftworks_view::worlds::{
-    App, Fact, ORDER, Outcome, Row, WorldsView, app_of, draw, play, view,
+    App, Fact, ORDER, Outcome, Row, WorldsView, draw, outcome, speed, view,
 };
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
@@ -20,11 +20,6 @@ use crate::browser::prefers_reduced_motion;
 use crate::player::{Pace, Player};
 use crate::ui::words::headline;
 use crate::ui::{Ui, use_size, use_view};
-
-/// How many virtual seconds pass in each: what is said can be read.
-const SPEED: f64 = 0.2;
-/// Where the picture begins: soon after that, the network is cut.
-const START_US: u64 = 600_000;
 
 /// The room.
 pub(crate) fn room(ui: &Ui) -> Html {
@@ -36,7 +31,7 @@ struct Played {
     scenario: Arc<Scenario>,
     seed: u64,
     actions: Vec<RunAction>,
-    outcome: Rc<Outcome>,
+    outcome: Option<Rc<Outcome>>,
 }
 
 /// What was played last.
@@ -52,29 +47,28 @@ impl Known {
             is_same_run && it.actions == run.actions()
         };
         if let Some(played) = known.as_ref().filter(is_same) {
-            return Some(Rc::clone(&played.outcome));
+            return played.outcome.clone();
         }
-        let app = app_of(&run.scenario().title)?;
         let (scenario, seed, actions) = (run.scenario(), run.seed(), run.actions().to_vec());
-        let again = Run::replay(Arc::clone(scenario), seed, actions.clone());
-        let outcome = Rc::new(play(app, again));
+        let outcome = outcome(run).map(Rc::new);
         *known = Some(Played {
             scenario: Arc::clone(scenario),
             seed,
             actions,
-            outcome: Rc::clone(&outcome),
+            outcome: outcome.clone(),
         });
-        Some(outcome)
+        outcome
     }
 }
 
 /// Plays an application, and keeps what was played before.
 fn begin(player: &Player, app: App) {
-    if let Ok(scenario) = app.scenario() {
+    let own = player.with(|run, _| app.on(run.world()));
+    if let Some(scenario) = own.map(Arc::new).or_else(|| app.scenario().ok()) {
         let title = scenario.in_language(words::language().code(), &scenario.title);
         player.play_apart((*scenario).clone(), title);
-        player.seek_time(START_US);
-        player.set_pace(Speed::Fixed(SPEED));
+        // Soon after that, the network is cut.
+        player.seek_time(scenario.until.0 / 12);
         player.set_playing(!prefers_reduced_motion());
     }
 }
@@ -87,11 +81,12 @@ fn Worlds(ui: &Ui) -> Html {
         let outcome = known.outcome(run)?;
         Some(view(&outcome, Time(head.time_us)))
     });
-    use_effect_with((player.clone(), shown.is_some()), |(player, is_there)| {
-        // Whoever followed a link is there already.
-        if !is_there {
-            begin(player, ORDER[0]);
-        }
+    let is_embed = ui.page.is_embed();
+    let pace = player.with(|run, _| App::of(run.scenario()).map(|_| speed(run.scenario())));
+    use_effect_with((player.clone(), pace), move |(player, pace)| match pace {
+        _ if is_embed => {}
+        Some(pace) => player.set_pace(Speed::Fixed(*pace)),
+        None => begin(player, ORDER[0]),
     });
     let is_over = shown.as_ref().as_ref().is_some_and(|view| view.is_over);
     use_effect_with((player.clone(), is_over), |(player, is_over)| {
@@ -99,9 +94,32 @@ fn Worlds(ui: &Ui) -> Html {
             player.pause();
         }
     });
-    let Some(view) = &*shown else {
-        return Html::default();
+    let (said, more) = match &*shown {
+        Some(view) => (view.headline, view.more.as_str()),
+        None if pace.is_some() => (words.too_long, ""),
+        None => return Html::default(),
     };
+    let controls = shown.as_ref().as_ref().filter(|_| !is_embed);
+    let (choice, facts) = controls.map(|view| self::controls(ui, view)).unzip();
+    html! {
+        <>
+            <section class="words" aria-label={words::player().words}>
+                <div class="where">{ questions(ui, words.question) }{ choice }</div>
+                <div class="sentence" data-part="sentence" aria-live="polite">
+                    { headline(said) }
+                    <p class="more">{ more }</p>
+                </div>
+                <Notice ..ui.clone() />
+            </section>
+            { facts }
+            <section class="picture"><Picture view={Rc::clone(&shown)} /></section>
+        </>
+    }
+}
+
+/// The choice of the application, and the facts under the sentence.
+fn controls(ui: &Ui, view: &WorldsView) -> (Html, Html) {
+    let (player, words) = (&ui.player, words::worlds());
     let change_to = {
         let player = player.clone();
         Callback::from(move |app: App| {
@@ -121,32 +139,30 @@ fn Worlds(ui: &Ui) -> Html {
         let app = view.next.0;
         change_to.reform(move |_: MouseEvent| app)
     };
-    let option =
-        |app: &AppWords| html! { <option selected={app.is == view.app}>{ app.is }</option> };
+    let option = |app: App| {
+        let name = words.apps.of(app).is;
+        html! { <option selected={name == view.app}>{ name }</option> }
+    };
+    let choice = html! { <select aria-label={words.application} {onchange}>{ for ORDER.map(option) }</select> };
     let mend = ui.press(Command::Act(vec![Action::Heal]));
-    html! {
-        <>
-            <section class="words" aria-label={words::player().words}>
-                <div class="where">{ questions(ui, words.question) }<select aria-label={words.application} {onchange}>{ for words.apps.iter().map(option) }</select></div>
-                <div class="sentence" data-part="sentence" aria-live="polite">
-                    { headline(view.headline) }
-                    <p class="more">{ view.more }</p>
-                </div>
-                <Notice ..ui.clone() />
-            </section>
-            <section class="facts lab" data-part="worlds">
-                { table(&view.rows) }
-                <div class="do">
-                    if view.is_cut {
-                        <button type="button" class={weight(view.is_told)} data-does="mend" onclick={mend}>{ words.mend }</button>
-                    }
-                    <button type="button" class={weight(view.is_over)} data-does="next-application" onclick={next}>{ view.next.1 }</button>
-                    <a class="plain" href="worlds.html" target="_blank" rel="noopener">{ words::labs().how }</a>
-                </div>
-            </section>
-            <section class="picture"><Picture view={Rc::clone(&shown)} /></section>
-        </>
-    }
+    let facts = html! {
+        <section class="facts lab" data-part="worlds">
+            { table(&view.rows) }
+            <div class="do">
+                if view.is_cut {
+                    <button type="button" class={weight(view.is_told)} data-does="mend" onclick={mend}>{ words.mend }</button>
+                }
+                <button type="button" class={weight(view.is_over)} data-does="next-application" onclick={next}>{ view.next.1 }</button>
+                <a class="plain" href="worlds.html" target="_blank" rel="noopener">{ words::labs().how }</a>
+            </div>
+            <details class="folded" data-part="ending">
+                <summary>{ words.verdicts }</summary>
+                { table(&view.verdicts) }
+                { for view.conflicts.iter().map(|conflict| html! { <p class="quiet">{ conflict }</p> }) }
+            </details>
+        </section>
+    };
+    (choice, facts)
 }
 
 /// What leads on stands out.

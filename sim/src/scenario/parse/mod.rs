@@ -263,6 +263,10 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut Line<'_>) -> Parsed<(
         "loss" => cluster.link.loss_ppm = percentage(line)?,
         "duplicate" => cluster.link.duplicate_ppm = percentage(line)?,
         "disk" => cluster.disk = spread(line)?,
+        "application" => {
+            let names = crate::world::APPLICATIONS.map(|name| (name, name));
+            cluster.application = Some(line.need_one_of(Thing::Application, &names)?);
+        }
         "client" => {
             room_for(Limit::Clients, cluster.clients.len(), MAX_CLIENTS, line)?;
             cluster.clients.push(client(line)?);

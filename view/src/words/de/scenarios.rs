@@ -161,6 +161,7 @@ fn thing(thing: Thing) -> &'static str {
         Thing::Backoff => "redraw, exponential, candidates oder both",
         Thing::Own => "was dieser Server für sich hat, wie campaign off",
         Thing::Limited => "was begrenzt wird",
+        Thing::Application => "cart, likes, bank, seats, name oder configuration",
         Thing::Protection => "off, keys, numbers, encryption oder signatures",
         Thing::LinkChange => "was sich ändert: latency, loss, duplicate, …",
         Thing::MessageKind => "eine Art von Nachricht",

@@ -1,7 +1,7 @@
 //! German: applications with Raft and without.
 
 use crate::words::text::text;
-use crate::words::worlds::{AppWords, Worlds};
+use crate::words::worlds::{AppWords, Apps, Worlds};
 
 pub(in crate::words) const WORLDS: Worlds = Worlds {
     question: "Brauche ich Raft?",
@@ -23,67 +23,97 @@ pub(in crate::words) const WORLDS: Worlds = Worlds {
     people: ["Anna", "Ben"],
     both: "beide",
     nobody: "–",
-    soon: "Gleich wird das Netz getrennt: zwei Server hier, drei dort.",
+    soon: text("Gleich wird das Netz getrennt: {0} auf der einen Seite, {1} auf der anderen."),
     is_cut: "Das Netz ist getrennt.",
     the_difference: "Mit Raft wartet, wer von der Mehrheit abgeschnitten ist. Ohne Raft antwortet jeder Server für sich, und später führen sie zusammen, was sie haben (CRDTs).",
     in_time: "Rechtzeitig repariert.",
     nothing_lost: "Niemand hat etwas getan, was die anderen nicht erlaubt hätten.",
     mend: "Das Netz reparieren",
     again: "Noch einmal, und länger trennen",
-    apps: [
-        AppWords {
+    side_of_one: "bei einem Server",
+    same_requests: "Beide Welten bekommen dieselben Anfragen.",
+    rule_held: "Diesmal ist ohne Raft nichts schiefgegangen.",
+    rule_broken: "Ohne Raft hat die Anwendung ihre eigene Regel verletzt.",
+    not_equal: "Die Server sind sich noch nicht einig.",
+    too_long: "Dieser Lauf ist zu lang, um ihn hier in beiden Welten zu zeigen. „raftworks run“ vergleicht sie.",
+    verdicts: "Wie es ausgeht",
+    slowest: "Langsamste Antwort",
+    caught_up: "Nach der Trennung aufgeholt in",
+    converged: "Alle Server gleich",
+    linearizable: "Wirkt wie ein Server (linearisierbar)",
+    yes: "ja",
+    no: "nein",
+    unknown: "unbekannt",
+    conflict_at: text("Ohne Raft, bei {0} auf Server {1}: {2}"),
+    more_conflicts: text("Und {0} weitere."),
+    apps: Apps {
+        bank: AppWords {
             is: "ein Bankkonto",
             before: "Auf dem Konto sind 100\u{a0}€. Zwei Leute wollen je 80\u{a0}€.",
-            harm: "Es waren 100\u{a0}€. Jetzt sind zweimal 80\u{a0}€ ausgezahlt.",
+            during: "Es waren 100\u{a0}€. Jetzt sind zweimal 80\u{a0}€ ausgezahlt.",
             after: "Die Server sind sich wieder einig, und 60\u{a0}€ fehlen.",
             lesson: "Zusammenführen macht die Server gleich. Das Geld bringt es nicht zurück. Ein Konto braucht Raft.",
+            rule: "Nie überzogen",
+            conflict: Some(text("{0} bekam 80\u{a0}€, die schon weg waren.")),
             gets: Some("bekommt 80\u{a0}€"),
             go: "Jetzt Geld auszahlen",
         },
-        AppWords {
+        likes: AppWords {
             is: "ein Like-Button",
             before: "Auf jedem Server gefällt jemandem etwas.",
-            harm: "Ohne Raft können alle weitermachen.",
+            during: "Ohne Raft können alle weitermachen.",
             after: "Jeder Like zählt, in beiden Welten.",
             lesson: "Beim Addieren ist die Reihenfolge egal, also muss niemand entscheiden, wer zuerst war. Mit Raft haben Leute umsonst gewartet.",
+            rule: "Jeder Like zählt",
+            conflict: None,
             gets: None,
             go: "Jetzt Likes zählen",
         },
-        AppWords {
+        name: AppWords {
             is: "ein Benutzername",
             before: "Anna und Ben wollen denselben Namen.",
-            harm: "Ohne Raft bekommen ihn beide.",
+            during: "Ohne Raft bekommen ihn beide.",
             after: "Die Server sind sich wieder einig: Der Name gehört beiden.",
             lesson: "Nur einer kann ihn haben, also muss jemand entscheiden, wer zuerst war. Namen brauchen Raft.",
+            rule: "Ein Besitzer je Name",
+            conflict: Some(text("{0} bekam einen Namen, der vergeben war.")),
             gets: Some("bekommt ihn"),
             go: "Jetzt einen Namen vergeben",
         },
-        AppWords {
+        seats: AppWords {
             is: "Plätze im Theater",
             before: "Auf jedem Server werden Plätze verkauft.",
-            harm: "Ohne Raft verkaufen beide Seiten weiter.",
+            during: "Ohne Raft verkaufen beide Seiten weiter.",
             after: "Kein Platz ist zweimal verkauft, in keiner der Welten.",
             lesson: "Jeder Server hatte einen Teil der Plätze für sich und verkaufte nur die. Was sich vorher aufteilen lässt, braucht kein Raft, bis ein Server alle seine Plätze verkauft hat.",
+            rule: "Kein Platz doppelt verkauft",
+            conflict: None,
             gets: None,
             go: "Jetzt Plätze verkaufen",
         },
-        AppWords {
+        cart: AppWords {
             is: "ein Warenkorb",
             before: "Anna und Ben füllen einen Warenkorb und nehmen ab und zu etwas heraus.",
-            harm: "Ohne Raft können beide weiter einkaufen.",
+            during: "Ohne Raft können beide weiter einkaufen.",
             after: "Nichts ist verloren, in keiner der Welten.",
             lesson: "Was zwei hineinlegen, lässt sich zusammenführen. Schlimmstenfalls ist etwas wieder da, was einer herausgenommen hatte.",
+            rule: "Nichts geht verloren",
+            conflict: Some(text("{0} nahm etwas heraus, und es kam wieder.")),
             gets: None,
             go: "Jetzt einen Warenkorb füllen",
         },
-        AppWords {
+        configuration: AppWords {
             is: "eine Konfiguration",
             before: "Anna und Ben wollen eine Konfiguration ändern.",
-            harm: "Ohne Raft werden beide Änderungen angenommen.",
+            during: "Ohne Raft werden beide Änderungen angenommen.",
             after: "Die Server sind sich wieder einig, und Annas Änderung ist weg.",
             lesson: "Ihr wurde gesagt, sie sei erledigt. Mit Raft wird sie stattdessen abgewiesen, sieht Bens Änderung und entscheidet neu. Eine Konfiguration braucht also Raft.",
+            rule: "Nichts ungesehen überschrieben",
+            conflict: Some(text(
+                "{0} überschrieb eine Änderung, ohne sie gesehen zu haben.",
+            )),
             gets: Some("ändert sie"),
             go: "Jetzt eine Konfiguration ändern",
         },
-    ],
+    },
 };

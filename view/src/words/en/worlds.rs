@@ -1,7 +1,7 @@
 //! English: applications with Raft and without.
 
 use crate::words::text::text;
-use crate::words::worlds::{AppWords, Worlds};
+use crate::words::worlds::{AppWords, Apps, Worlds};
 
 pub(in crate::words) const WORLDS: Worlds = Worlds {
     question: "Do I need Raft?",
@@ -23,67 +23,95 @@ pub(in crate::words) const WORLDS: Worlds = Worlds {
     people: ["Ann", "Ben"],
     both: "both",
     nobody: "–",
-    soon: "Soon the network is cut: two servers here, three there.",
+    soon: text("Soon the network is cut: {0} on one side, {1} on the other."),
     is_cut: "The network is cut.",
     the_difference: "With Raft, whoever is cut off from the majority waits. Without it, each server answers by itself, and they merge later what they have (CRDTs).",
     in_time: "Mended in time.",
     nothing_lost: "Nobody did anything that the others would not have allowed.",
     mend: "Mend the network",
     again: "Again, and cut for longer",
-    apps: [
-        AppWords {
+    side_of_one: "at one server",
+    same_requests: "The same requests go to both worlds.",
+    rule_held: "This time, nothing went wrong without Raft.",
+    rule_broken: "Without Raft, the application broke its own rule.",
+    not_equal: "The servers do not agree yet.",
+    too_long: "This run is too long to be shown in both worlds here. “raftworks run” compares them.",
+    verdicts: "How it ends",
+    slowest: "Slowest answer",
+    caught_up: "Caught up after the cut in",
+    converged: "All servers equal",
+    linearizable: "Acts like one server (linearizable)",
+    yes: "yes",
+    no: "no",
+    unknown: "unknown",
+    conflict_at: text("Without Raft, at {0} on server {1}: {2}"),
+    more_conflicts: text("And {0} more."),
+    apps: Apps {
+        bank: AppWords {
             is: "a bank account",
             before: "There are 100\u{a0}€ on the account. Two people want 80\u{a0}€ each.",
-            harm: "There were 100\u{a0}€. Now 80\u{a0}€ are paid out twice.",
+            during: "There were 100\u{a0}€. Now 80\u{a0}€ are paid out twice.",
             after: "The servers agree again, and 60\u{a0}€ are missing.",
             lesson: "Merging makes the servers equal. It does not bring the money back. An account needs Raft.",
+            rule: "Never overdrawn",
+            conflict: Some(text("{0} got 80\u{a0}€ that were gone.")),
             gets: Some("gets 80\u{a0}€"),
             go: "Now pay out money",
         },
-        AppWords {
+        likes: AppWords {
             is: "a like button",
             before: "People like something, at every server.",
-            harm: "Without Raft, everybody can go on.",
+            during: "Without Raft, everybody can go on.",
             after: "Every like counts, in both worlds.",
             lesson: "Adding is the same in any order, so nobody has to decide who was first. With Raft, people waited needlessly.",
+            rule: "Every like counts",
+            conflict: None,
             gets: None,
             go: "Now count likes",
         },
-        AppWords {
+        name: AppWords {
             is: "a user name",
             before: "Ann and Ben want the same name.",
-            harm: "Without Raft, both get it.",
+            during: "Without Raft, both get it.",
             after: "The servers agree again: the name belongs to both.",
             lesson: "Only one can have it, so somebody has to decide who was first. Names need Raft.",
+            rule: "One owner for each name",
+            conflict: Some(text("{0} got a name that was taken.")),
             gets: Some("gets it"),
             go: "Now give away a name",
         },
-        AppWords {
+        seats: AppWords {
             is: "seats in a theatre",
             before: "Seats are sold, at every server.",
-            harm: "Without Raft, both sides go on selling.",
+            during: "Without Raft, both sides go on selling.",
             after: "No seat was sold twice, in either world.",
             lesson: "Each server had some of the seats for itself, and sold only those. What can be divided beforehand needs no Raft, until a server has sold all it has.",
+            rule: "No seat sold twice",
+            conflict: None,
             gets: None,
             go: "Now sell seats",
         },
-        AppWords {
+        cart: AppWords {
             is: "a shopping cart",
             before: "Ann and Ben fill one cart, and now and then take something out.",
-            harm: "Without Raft, both can go on shopping.",
+            during: "Without Raft, both can go on shopping.",
             after: "Nothing is lost, in either world.",
             lesson: "What two people put in can be merged. At worst, something is back that one of them had taken out.",
+            rule: "Nothing gets lost",
+            conflict: Some(text("{0} took something out, and it came back.")),
             gets: None,
             go: "Now fill a cart",
         },
-        AppWords {
+        configuration: AppWords {
             is: "a configuration",
             before: "Ann and Ben want to change one configuration.",
-            harm: "Without Raft, both changes are accepted.",
+            during: "Without Raft, both changes are accepted.",
             after: "The servers agree again, and Ann’s change is gone.",
             lesson: "She was told that it was done. With Raft she is refused instead, sees Ben’s change, and decides again. So a configuration needs Raft.",
+            rule: "No change overwritten unseen",
+            conflict: Some(text("{0} overwrote a change without having seen it.")),
             gets: Some("changes it"),
             go: "Now change a configuration",
         },
-    ],
+    },
 };
