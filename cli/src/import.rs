@@ -77,6 +77,9 @@ fn in_words(outcome: &Imported) -> String {
     for judgement in &outcome.judgements {
         let _ = writeln!(out, "{judgement}");
     }
+    if outcome.judgements.iter().any(|it| it.untold.is_some()) {
+        out.push_str("\nWhat a server does not say counts against a leader only after a line of it with \"started\": true, and unless it is \"sampled\".\n");
+    }
     if !outcome.is_judged() {
         out.push_str("\nIt says too little: nothing was judged.\n");
     }

@@ -172,3 +172,20 @@ fn what_may_stand_under_a_name_is_said() {
         assert!(told.contains(expected), "{told}");
     }
 }
+
+#[test]
+fn a_log_of_an_earlier_term_does_not_count_for_being_long_enough() {
+    let found = violations(&trace("lengths-only.jsonl")).concat();
+    assert!(
+        found.ends_with("missing at b, c (2 of 3 voters)"),
+        "{found}"
+    );
+}
+
+#[test]
+fn a_group_without_voters_decides_nothing() {
+    assert_eq!(violations(&trace("empty-group.jsonl")), [""; 0]);
+    let line = br#"{"server": "a", "role": "leader", "term": 1, "members": []}"#;
+    let told = stdout(&raftworks(&["import", &file("nobody.jsonl", line)]));
+    assert!(told.contains("it is not said who votes"), "{told}");
+}

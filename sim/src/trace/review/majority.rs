@@ -70,9 +70,14 @@ impl Question {
 
     /// While the members change, both groups must agree.
     fn answer_of(&self, members: &[Voters], part: &impl Fn(&Name) -> Part) -> Answer {
+        // Some programs always name two groups, and leave one empty.
+        let groups = || members.iter().filter(|voters| !voters.names.is_empty());
+        if groups().next().is_none() {
+            return Answer::Unknown(Missing::Members);
+        }
         let mut unknown = Vec::new();
         let mut is_open = false;
-        for voters in members {
+        for voters in groups() {
             let needed = self.entry.map_or(voters.election, |_| voters.commit);
             let of = |wanted: Part| {
                 let names = voters.names.iter().filter(|name| part(name) == wanted);

@@ -81,7 +81,7 @@ impl Review {
         }
         match question.entry {
             None => self.vote_of(voter, question),
-            Some((index, term)) => self.entry_of(voter, index, term),
+            Some((index, term)) => self.entry_of(voter, (index, term), question.term),
         }
     }
 
@@ -101,17 +101,18 @@ impl Review {
     }
 
     /// What a voter had once counts, even when it lost it since.
-    fn entry_of(&self, voter: &Name, index: u64, term: Option<u64>) -> Part {
+    fn entry_of(&self, voter: &Name, (index, term): (u64, Option<u64>), led: u64) -> Part {
         let Some(known) = self.servers.get(voter) else {
             return Part::Unknown;
         };
         let Some(last) = known.last() else {
             return Part::Unknown;
         };
-        let is_other = known
-            .term_at(index)
-            .zip(term)
-            .is_some_and(|(own, term)| own != term);
+        let is_other = match known.term_at(index).zip(term) {
+            Some((own, term)) => own != term,
+            // Whoever is still in an earlier term has taken nothing from this leader.
+            None => known.term.is_some_and(|own| own < led),
+        };
         match index <= last {
             true if !is_other => Part::Done,
             _ if !known.watched.is_whole() => Part::Unknown,
