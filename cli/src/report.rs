@@ -275,14 +275,7 @@ pub(crate) fn text(outcome: &Outcome) -> String {
             let _ = writeln!(out, "\n    seen: {detail}");
         }
     }
-    if let Some(verdict) = outcome.recovery.verdict() {
-        let _ = writeln!(out, "\n{} {NAME}: {verdict}", mark(verdict.holds()));
-    } else if outcome.recovery.is_open() {
-        let _ = writeln!(
-            out,
-            "\n? {NAME}: the run ends before it is certain whether the healed servers recover"
-        );
-    }
+    add_recovery(&mut out, outcome);
     for (place, reason) in why(outcome).iter().enumerate() {
         let lead = if place == 0 { "\nwhy: " } else { "     " };
         let _ = writeln!(out, "{lead}{reason}");
@@ -322,6 +315,23 @@ pub(crate) fn text(outcome: &Outcome) -> String {
     add_attack(&mut out, world);
     let _ = writeln!(out, "digest {}", world.digest());
     out
+}
+
+/// Whether what `settle` healed has recovered.
+fn add_recovery(out: &mut String, outcome: &Outcome) {
+    if let Some(verdict) = outcome.recovery.verdict() {
+        let _ = writeln!(out, "\n{} {NAME}: {verdict}", mark(verdict.holds()));
+    } else if outcome.recovery.is_open() {
+        let _ = writeln!(
+            out,
+            "\n? {NAME}: the run ends before it is certain whether the healed servers recover"
+        );
+    } else if outcome.run.world().calm().is_some() {
+        let _ = writeln!(
+            out,
+            "\n? {NAME}: not judged, since more was done to the cluster after “settle”"
+        );
+    }
 }
 
 /// What an attacker learned, what was refused, and who is convicted.

@@ -77,8 +77,9 @@ pub struct Config {
     /// Start elections. A server that does not stores and votes, and never leads: for a
     /// machine that is far away, or has other work to do. One that leads already goes on.
     ///
-    /// Leave it on for a quorum of the voters: then one of them has whatever is committed.
-    /// An entry that only the others have keeps these from voting for anybody.
+    /// It votes for nobody whose log is behind its own, so **a leader is certain only while a
+    /// quorum of voters with this on is running**. Where a server should lead rather than
+    /// nobody, give it a long election timeout instead.
     ///
     /// Default: on.
     pub campaigns: bool,

@@ -37,6 +37,7 @@ impl<C> Saved<C> {
     /// 1. Make sure that the missing servers stay away. A quorum of them that came back would
     ///    elect a leader of its own and answer clients: there would be two clusters.
     /// 2. Stop the others, and choose the one whose log [ends last](Saved::last).
+    ///    Only it can be elected, so a witness is refused.
     /// 3. Make this write durable there, like any other, and on no other server. The new
     ///    members must contain it.
     /// 4. Start them again. The others learn of it from this one, and so do new ones.
@@ -65,6 +66,10 @@ impl<C> Saved<C> {
         members: Members,
     ) -> Result<(Write, Entry<C>), ConfigurationError> {
         let snapshot = self.snapshot.as_ref();
+        let lacks = |entry: &Entry<C>| matches!(entry.payload, Payload::Omitted);
+        if snapshot.is_some_and(|it| it.omitted) || self.entries.iter().any(lacks) {
+            return Err(ConfigurationError::OnlyWitnesses);
+        }
         let first = snapshot.map_or(founders, |snapshot| &*snapshot.configuration);
         let later = self.entries.iter().filter_map(Entry::configuration);
         let known = || core::iter::once(first).chain(later.clone().map(|known| &**known));

@@ -311,21 +311,25 @@ impl<C: Command, O: Observer> Server<C, O> {
     /// Starts an election now, whatever the timer says, without asking first
     /// whether it can be won. A leader ignores it, and a server that may not
     /// campaign, or that promised a leader not to: with leases, a leader relies on
-    /// those who answered it to be quiet for a while.
-    pub fn campaign(&mut self, now: Time) {
+    /// those who answered it to be quiet for a while. Says whether it did.
+    pub fn campaign(&mut self, now: Time) -> bool {
         self.set_now(now);
-        if self.is_free_to_campaign() {
+        let is_free = self.is_free_to_campaign();
+        if is_free {
             self.start_election(crate::note::ElectionReason::Asked);
         }
+        is_free
     }
 
     /// The election timeout runs out now: with PreVote, the server asks first whether it
     /// would be elected. Ignored like [`Server::campaign`].
-    pub fn time_out(&mut self, now: Time) {
+    pub fn time_out(&mut self, now: Time) -> bool {
         self.set_now(now);
-        if self.is_free_to_campaign() {
+        let is_free = self.is_free_to_campaign();
+        if is_free {
             self.election_timed_out();
         }
+        is_free
     }
 
     fn is_free_to_campaign(&self) -> bool {

@@ -313,6 +313,14 @@ pub enum Hindrance {
     Leads(ServerId),
     /// This server may not lead, and starts no election.
     MayNotLead(ServerId),
+    /// This server promised its leader to keep quiet while a lease runs.
+    Promised(ServerId),
+    /// This server has nothing to put into a new snapshot.
+    NothingApplied(ServerId),
+    /// A server is to be parted from itself.
+    NoLink(ServerId),
+    /// Healing would promise nothing.
+    TooFewMayLead,
     /// No copy of this server's disk was taken.
     NoCopy(ServerId),
     /// The reader's client asked for nothing yet, or waits for nothing.

@@ -203,3 +203,33 @@ fn who_answers_the_second_leader_of_a_term_says_the_truth() {
     assert!(violated(Property::ElectionSafety));
     assert!(!violated(Property::AckTruthful));
 }
+
+#[test]
+fn nothing_is_left_undone_in_silence() {
+    for (text, why) in [
+        (
+            "option lease drift 1%\nat 1s campaign follower",
+            "lease may run",
+        ),
+        ("at 0s snapshot 3", "applied nothing"),
+        ("at 0s cut 1 -> 1", "no link to itself"),
+        (
+            "server 1 campaign off\nserver 2 campaign off\nat 1s settle",
+            "no quorum",
+        ),
+        (
+            "members 1 2 3 witnesses 3\nat 1s write x=1\nat 2s force members 3 on 3",
+            "may not lead",
+        ),
+    ] {
+        let skipped = play(&format!("servers 3\nuntil 3s\n{text}\n")).1.concat();
+        assert!(skipped.contains(why), "{text}: {skipped}");
+    }
+}
+
+#[test]
+fn a_server_may_have_to_load_several_snapshots() {
+    assert!(recovers(include_str!(
+        "reported/two-snapshots-to-load.raft"
+    )));
+}

@@ -68,6 +68,8 @@ impl Bounds {
         let start_us = 2 * timeout.max_us;
         let steps = behind.entries + behind.snapshot_parts + 16;
         let Pace { apply_us, load_us } = settings.options.pace;
+        // Its own snapshot, one that was on its way, and the leader's latest.
+        let load_us = 3 * load_us;
         let step_us = 2 * hop_us + settings.heartbeat_us + apply_us;
         let asking_us: u64 = settings.servers * 2;
         let patience = settings.clients.iter().map(|client| client.timeout_us);

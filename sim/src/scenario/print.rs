@@ -315,6 +315,19 @@ impl Display for Hindrance {
             Hindrance::Leads(id) => {
                 write!(f, "server {id} leads, and waits for no election timeout")
             }
+            Hindrance::Promised(id) => write!(
+                f,
+                "server {id} starts no election while its leader’s lease may run"
+            ),
+            Hindrance::NothingApplied(id) => write!(
+                f,
+                "server {id} has applied nothing that is not in a snapshot"
+            ),
+            Hindrance::NoLink(id) => write!(f, "server {id} has no link to itself"),
+            Hindrance::TooFewMayLead => write!(
+                f,
+                "those who may lead are no quorum, so healing them promises nothing"
+            ),
             Hindrance::MayNotLead(id) => {
                 write!(f, "server {id} may not lead, and starts no election")
             }

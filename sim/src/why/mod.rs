@@ -118,6 +118,8 @@ pub enum Fact {
     NoLeader,
     /// No server could win an election.
     NobodyCanWin,
+    /// This server would have the best chance, and starts no elections.
+    MayNotLead(ServerId),
     /// This server is the next to start an election, and could win it.
     ElectionComes {
         /// Who.

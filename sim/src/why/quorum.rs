@@ -140,6 +140,16 @@ pub(super) fn silence(run: &Run) -> Vec<Step> {
         return steps;
     };
     let id = best.id();
+    if !best.server().may_campaign() && best.server().configuration().is_voter(id) {
+        steps.push(step(None, Fact::MayNotLead(id)));
+        if !world
+            .hosts()
+            .iter()
+            .any(|host| outlook.obstacle(id, host.id(), Service::Vote).is_some())
+        {
+            return steps;
+        }
+    }
     let configuration = best.server().configuration();
     let votes = |&voter: &ServerId| outlook.obstacle(id, voter, Service::Vote).is_none();
     let voters = configuration.voters().iter().copied();

@@ -320,14 +320,15 @@ impl World {
     fn start_election(
         &mut self,
         place: usize,
-        start: fn(&mut Server<Command, Notes>, Time),
+        start: fn(&mut Server<Command, Notes>, Time) -> bool,
     ) -> bool {
         let host = &self.hosts[place];
         if !host.up || host.paused || host.server.is_leader() || !host.server.may_campaign() {
             return false;
         }
-        self.drive(place, start);
-        true
+        let mut has_begun = false;
+        self.drive(place, |server, now| has_begun = start(server, now));
+        has_begun
     }
 
     /// Cuts these servers off from all others, whose links stay as they are.

@@ -71,6 +71,14 @@ impl World {
         if self.hosts[place].disk.is_rotten() {
             return Err(Skipped::Unreadable(id));
         }
+        // Its log will be the newest: nobody else could be elected.
+        let server = &self.hosts[place].server;
+        let leads = members.voters().contains(&id) && !members.witnesses().contains(&id);
+        if !leads || !server.has_commands() || !server.config().campaigns {
+            return Err(Skipped::NotPossible(crate::action::Hindrance::MayNotLead(
+                id,
+            )));
+        }
         let force = |disk: &Disk| disk.saved().force_members(&founders, members.clone());
         // What is refused must not stop it. A crash may make the disk forget, and with less on
         // it no more is refused.

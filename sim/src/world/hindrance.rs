@@ -17,7 +17,13 @@ impl World {
             Action::Abandon | Action::SendAgain { .. } => Some(Hindrance::NothingAsked),
             Action::TimeOut(_) | Action::Campaign(_) => hosts.find_map(keeps_from_election),
             Action::Pause(_) | Action::Resume(_) => hosts.find_map(is_down),
-            Action::Snapshot(_) => hosts.find_map(rests),
+            Action::Snapshot(_) => hosts
+                .next()
+                .map(|it| rests(it).unwrap_or(Hindrance::NothingApplied(it.id()))),
+            Action::Cut { .. } | Action::Fault(Fault::Clog { .. }) => match groups.concat()[..] {
+                [from, to] if from == to => Some(Hindrance::NoLink(from)),
+                _ => None,
+            },
             Action::Attack(Attack::StealKeys(_) | Attack::Tap { .. }) => None,
             Action::Attack(_) => Some(Hindrance::NoSuchMessage),
             Action::Fault(Fault::RollBack(_)) => hosts.next().map(|h| Hindrance::NoCopy(h.id())),
@@ -41,6 +47,6 @@ fn keeps_from_election(host: &Host) -> Option<Hindrance> {
     rests(host).or(match host.server() {
         server if server.is_leader() => Some(Hindrance::Leads(id)),
         server if !server.may_campaign() => Some(Hindrance::MayNotLead(id)),
-        _ => None,
+        _ => Some(Hindrance::Promised(id)),
     })
 }

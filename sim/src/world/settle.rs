@@ -7,7 +7,7 @@ use std::sync::Arc;
 use raftworks_core::{Body, Configuration, Entry, Index, Members, Payload, ServerId, Time};
 
 use super::World;
-use crate::action::Skipped;
+use crate::action::{Hindrance, Skipped};
 use crate::command::Command;
 use crate::draw::Purpose;
 use crate::flight::{Address, Fate, Packet};
@@ -72,7 +72,7 @@ impl World {
             hosts.any(|id| !could_lead(&[*id]))
         });
         if !suffices(&core, &in_force) || !could_lead(&core) || misled {
-            return Err(Skipped::NothingToDo);
+            return Err(Skipped::NotPossible(Hindrance::TooFewMayLead));
         }
         let key = |id: ServerId, what: u64| [id.0, self.events, what, 0];
         let mut order = core.clone();

@@ -43,6 +43,7 @@ pub struct Why {
     pub works: Line<1>,
     pub no_leader: Line<0>,
     pub nobody_can_win: Line<0>,
+    pub never_leads: Line<1>,
     /// A server, a time.
     pub election_comes: Line<2>,
     /// A voter, a candidate.
@@ -139,6 +140,7 @@ pub fn fact(fact: &Fact) -> Sentence {
         Fact::NoSuchEntry { index } => words.no_such_entry.with([index]),
         Fact::Works { leader } => words.works.with([leader]),
         Fact::NoLeader => words.no_leader.with([]),
+        Fact::MayNotLead(server) => words.never_leads.with([server]),
         Fact::NobodyCanWin => words.nobody_can_win.with([]),
         Fact::ElectionComes { server, at } => words.election_comes.with([server, &time(at.0)]),
         Fact::LogBehind { candidate, voter } => words.log_behind.with([voter, candidate]),

@@ -59,6 +59,11 @@ pub(in crate::words) const WHY: Why = Why {
         "Wahl eines Leaders",
         "§5.2",
     ),
+    never_leads: line(
+        "Server {0} darf nicht führen und wählt niemanden, dessen Log älter ist als seines.",
+        "Wahlbeschränkung",
+        "§5.4.1",
+    ),
     nobody_can_win: line(
         "Kein Server könnte jetzt eine Wahl gewinnen.",
         "eine Mehrheit gewinnt",
@@ -161,6 +166,12 @@ pub(super) const REFUSAL_TEXTS: RefusalTexts = RefusalTexts {
     is_paused: text("Server {0} ist angehalten"),
     leads: text("Server {0} führt und wartet auf kein Wahl-Timeout"),
     may_not_lead: text("Server {0} darf nicht führen und beginnt keine Wahl"),
+    promised: text("Server {0} beginnt keine Wahl, solange die Lease seines Leaders gelten kann"),
+    nothing_applied: text(
+        "Server {0} hat nichts angewendet, was nicht schon in einem Snapshot steht",
+    ),
+    no_link: text("Server {0} hat keine Verbindung zu sich selbst"),
+    too_few_may_lead: "wer führen darf, bildet kein Quorum; sie zu heilen verspricht also nichts",
     no_copy: text("von der Platte von Server {0} gibt es keine Kopie"),
     nothing_asked: "dein Client wartet auf keine Antwort",
     nothing_to_attack: "dafür ist keine solche Nachricht da",

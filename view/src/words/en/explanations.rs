@@ -55,6 +55,11 @@ pub(in crate::words) const WHY: Why = Why {
         "leader election",
         "§5.2",
     ),
+    never_leads: line(
+        "Server {0} may not lead, and votes for nobody whose log is behind its own.",
+        "election restriction",
+        "§5.4.1",
+    ),
     nobody_can_win: line(
         "No server could win an election now.",
         "a majority wins",
@@ -75,7 +80,7 @@ pub(in crate::words) const WHY: Why = Why {
         "",
         "§8",
     ),
-    times: text(", for the {0}. time"),
+    times: text(" (attempt {0})"),
     in_log: line(
         "Server {0} has it in its log as entry {1}, and answers when that is applied.",
         "",
