@@ -4,8 +4,10 @@
 //! The sentences are those of the page (`raftworks_view::situation`).
 
 use std::fmt::Write as _;
+use std::sync::Arc;
 
 use raftworks_sim::{Run, Time};
+use raftworks_view::broken::{StepView, broken};
 use raftworks_view::situation::{Situation, situation};
 use raftworks_view::words;
 use serde::Serialize;
@@ -32,6 +34,8 @@ enum Kind {
     Text,
     /// So it is from then on.
     Situation,
+    /// A step that led to a violation.
+    Cause,
 }
 
 /// What would help.
@@ -88,8 +92,31 @@ impl Narrator {
             told.push(Told::situation(time, situation, explains));
         }
         told.extend(texts.map(|(_, time, text)| Told::text(time, text)));
+        told.extend(causes(run).into_iter().filter(|it| it.time_us <= end.0));
+        told.sort_by_key(|it| it.time_us);
         told
     }
+}
+
+/// The steps that led to a violation, as the page tells them.
+fn causes(run: &Run) -> Vec<Told> {
+    if run.world().violations().is_empty() {
+        return Vec::new();
+    }
+    let again = Run::replay(
+        Arc::clone(run.scenario()),
+        run.seed(),
+        run.actions().to_vec(),
+    );
+    let mut again = again.with_outline();
+    again.seek(run.moment());
+    let steps = broken(&again).into_iter().flat_map(|it| it.steps);
+    let tell = |step: StepView| Told {
+        kind: Kind::Cause,
+        why: step.says_no,
+        ..Told::text(Time(step.time_us), step.sentence)
+    };
+    steps.map(tell).collect()
 }
 
 impl Told {
@@ -126,6 +153,7 @@ pub(crate) fn text(story: &[Told]) -> String {
         let time = words::time(told.time_us);
         let _ = match told.kind {
             Kind::Text => writeln!(out, "{time:>10}  \u{201c}{}\u{201d}", told.text),
+            Kind::Cause => writeln!(out, "{time:>10}  ! {}", told.text),
             Kind::Situation => writeln!(out, "{time:>10}  {}", told.text),
         };
         if let Some(why) = &told.why {

@@ -27,6 +27,7 @@ mod tidy;
 mod trace;
 mod why;
 
+use std::io::IsTerminal;
 use std::process::ExitCode;
 
 use clap::{CommandFactory as _, Parser, Subcommand};
@@ -98,7 +99,13 @@ enum Command {
 }
 
 fn main() -> ExitCode {
-    let outcome = match Arguments::parse().command {
+    let command = match Arguments::try_parse() {
+        Ok(arguments) => arguments.command,
+        Err(error) if error.use_stderr() || std::io::stdout().is_terminal() => error.exit(),
+        // Help is output like any other: where it cannot be written, that is said.
+        Err(help) => return exit::code(exit::say(&help.to_string()).map(|()| exit::GOOD)),
+    };
+    let outcome = match command {
         Command::Run(arguments) => run::run(&arguments),
         Command::Check(arguments) => check::run(&arguments),
         Command::Fmt(arguments) => tidy::run(&arguments),

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_sim::shrink::{Found, Shrinker, Target};
-use raftworks_sim::{PROPERTIES, Property, Scenario};
+use raftworks_sim::{PROPERTIES, Property, Scenario, liveness};
 
 use crate::exit::{GOOD, NOT_SO, complain, say};
 use crate::explore::stop_at_interrupt;
@@ -29,7 +29,7 @@ pub(crate) struct ShrinkArguments {
     /// The property that it must go on violating, by its name or number (see
     /// docs/properties.md); the first one that it violates, if nothing is said.
     #[arg(long, value_name = "NAME", value_parser = parse_property)]
-    property: Option<Property>,
+    property: Option<Target>,
     /// The most runs.
     #[arg(long, value_name = "N", default_value_t = MAX_RUNS)]
     runs: u64,
@@ -38,24 +38,31 @@ pub(crate) struct ShrinkArguments {
     output: Option<PathBuf>,
 }
 
-/// A property by its number, its name, or the word for it in scenarios.
-pub(crate) fn parse_property(text: &str) -> Result<Property, String> {
+/// A property by its number, its name, or the word for it in scenarios; or liveness.
+pub(crate) fn parse_property(text: &str) -> Result<Target, String> {
     let plain = |text: &str| text.to_lowercase().replace([' ', '-', '_'], "");
+    if plain(text) == plain(liveness::NAME) {
+        return Ok(Target::DoesNotRecover);
+    }
     let known = |property: &Property| {
         let words = [property.number(), property.name(), property.key()];
         words.iter().any(|word| plain(word) == plain(text))
     };
-    PROPERTIES.into_iter().find(known).ok_or_else(|| {
-        let keys: Vec<&str> = PROPERTIES.iter().map(|property| property.key()).collect();
-        format!("expected one of: {}", keys.join(", "))
-    })
+    PROPERTIES
+        .into_iter()
+        .find(known)
+        .map(Target::Violates)
+        .ok_or_else(|| {
+            let keys: Vec<&str> = PROPERTIES.iter().map(|property| property.key()).collect();
+            format!("expected one of: {}, liveness", keys.join(", "))
+        })
 }
 
 /// Runs the command.
 pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
     let scenario = input::scenario(&arguments.file)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
-    let target = arguments.property.map(Target::Violates);
+    let target = arguments.property;
     let stop = stop_at_interrupt();
     let Some(small) = shrink(&scenario, seed, target, arguments.runs, &stop) else {
         complain("there is nothing to shrink: with this seed, nothing of that kind goes wrong");

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use clap::{Args, ValueEnum};
 use raftworks_sim::liveness::{self, Recovery};
 use raftworks_sim::scenario::Judge;
+use raftworks_sim::shrink::Target;
 use raftworks_sim::swarm::{self, Profile};
 use raftworks_sim::{Coverage, Property, Protection, Rule, Scenario, Setting, World};
 use serde_json::{Value, json};
@@ -29,7 +30,7 @@ pub(crate) struct WhatArguments {
     /// Look for violations of this property only, by its name or number (see
     /// docs/properties.md); whatever else fails is passed over.
     #[arg(long, value_name = "NAME", value_parser = parse_property)]
-    property: Option<Property>,
+    property: Option<Target>,
 }
 
 /// A way of making a run from a seed alone.
@@ -76,7 +77,7 @@ pub(crate) struct Source {
     of: Of,
     rules_off: Vec<Rule>,
     protection: Option<Protection>,
-    wanted: Option<Property>,
+    wanted: Option<Target>,
 }
 
 enum Of {
@@ -121,11 +122,19 @@ impl Source {
             name.push_str(" with protection ");
             name.push_str(protection.name());
         }
-        if let Some(property) = self.wanted {
+        if self.wanted.is_some() {
             name.push_str(" for ");
-            name.push_str(property.key());
+            name.push_str(self.property().map_or("liveness", Property::key));
         }
         name
+    }
+
+    /// The safety property that is looked for, if one is.
+    fn property(&self) -> Option<Property> {
+        match self.wanted {
+            Some(Target::Violates(property)) => Some(property),
+            _ => None,
+        }
     }
 
     /// The scenario that a seed stands for.
@@ -147,12 +156,12 @@ impl Source {
     pub(crate) fn examine(&self, seed: u64) -> Examined {
         let scenario = Arc::new(self.scenario(seed));
         let mut examined = match self.of {
-            Of::Swarm(_) => of_swarm(scenario, seed, self.wanted),
+            Of::Swarm(_) => of_swarm(scenario, seed, self.property()),
             Of::Scenario(_) => of_scenario(&scenario, seed),
         };
         if let Some(wanted) = self.wanted {
             let failures = &mut examined.failures;
-            failures.retain(|failure| failure.property == wanted.name());
+            failures.retain(|failure| Target::named(&failure.property) == Some(wanted));
         }
         examined
     }
