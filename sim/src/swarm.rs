@@ -14,6 +14,7 @@ mod danger;
 mod dice;
 mod faults;
 mod futures;
+mod outage;
 
 use std::sync::Arc;
 
@@ -98,7 +99,11 @@ pub fn scenario(seed: u64, profile: &Profile) -> Scenario {
         danger::cluster(dice, profile, &mut cluster);
         let steps = danger::steps(dice, profile, &cluster);
         (danger::lasts_us(profile), Vec::new(), steps)
+    } else if outage::is_drawn(dice, &cluster) {
+        let steps = outage::draw(dice, profile.chaos_us, &mut cluster);
+        (profile.chaos_us, Vec::new(), steps)
     } else {
+        cluster::make_uneven(dice, &mut cluster);
         // Its clients write; what a reader would write besides is for futures.
         let possible = |kind| match kind {
             Kind::Member => profile.membership,

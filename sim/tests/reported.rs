@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use raftworks_sim::liveness::Recovery;
 use raftworks_sim::scenario::{Judge, Verdict};
-use raftworks_sim::swarm::{Futures, Trouble};
+use raftworks_sim::swarm::{self, Futures, Trouble};
 use raftworks_sim::{EventKind, Property, Run, Scenario, Time};
 
 /// Runs a text to its end: what became of its expectations, why actions were skipped, and the run.
@@ -232,4 +232,16 @@ fn a_server_may_have_to_load_several_snapshots() {
     assert!(recovers(include_str!(
         "reported/two-snapshots-to-load.raft"
     )));
+}
+
+#[test]
+fn the_swarm_cuts_the_power_at_the_worst_moment() {
+    let has_two_leaders = |seed: &u64| {
+        let drawn = swarm::scenario(*seed, &swarm::Profile::default());
+        let scenario = Scenario::parse(&format!("{drawn}rule vote-after-write off\n")).expect("it");
+        let wanted = Property::ElectionSafety;
+        let found = swarm::play_for(Arc::new(scenario), *seed, Some(wanted)).violations;
+        found.iter().any(|it| it.property == wanted)
+    };
+    assert!((0..200).filter(has_two_leaders).count() >= 3);
 }

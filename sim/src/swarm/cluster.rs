@@ -10,7 +10,7 @@ use crate::action::Selector;
 use crate::client::ReadMode;
 use crate::link::{LinkChange, LinkSettings};
 use crate::scenario::InitialLink;
-use crate::settings::{ClusterSettings, MemberSettings, Options, Span};
+use crate::settings::{ClusterSettings, MemberSettings, Options, Own, Setting, Span};
 use crate::workload::{ClientSettings, Spread};
 
 /// Sizes as they are drawn: those of real clusters most often.
@@ -46,6 +46,32 @@ pub(super) fn draw(dice: Dice, profile: &Profile) -> ClusterSettings {
             Span::between(0, slowest_us)
         },
         ..ClusterSettings::default()
+    }
+}
+
+/// In some swarms, state machines take their time, leaders watch their disks, and one server
+/// has settings of its own.
+pub(super) fn make_uneven(dice: Dice, cluster: &mut ClusterSettings) {
+    if !dice.percent(For::Uneven, 0, 15) {
+        return;
+    }
+    let one = ServerId(dice.between(For::Uneven, 1, 1, cluster.servers));
+    let settings = [
+        Setting::CheckDisk(true),
+        Setting::Apply(dice.between(For::Uneven, 2, 100, 2_000)),
+        Setting::Load(dice.between(For::Uneven, 3, 1_000, 1_000_000)),
+        Setting::Own(one, Own::ElectionTimeout(Span::between(150_000, 900_000))),
+        Setting::Own(one, Own::PreVote(!cluster.options.pre_vote)),
+        // The others must be a majority without it.
+        Setting::Own(
+            one,
+            Own::Campaign(cluster.servers < 3 || cluster.members.is_some()),
+        ),
+    ];
+    for (setting, count) in settings.into_iter().zip(4..) {
+        if dice.percent(For::Uneven, count, 40) {
+            cluster.set(setting);
+        }
     }
 }
 

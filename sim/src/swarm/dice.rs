@@ -37,6 +37,8 @@ pub(super) enum For {
     Site = 31,
     Moment = 32,
     Danger = 33,
+    Outage = 34,
+    Uneven = 35,
 }
 
 /// The draws of one seed.
