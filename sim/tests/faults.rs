@@ -409,7 +409,8 @@ fn a_server_that_knows_of_no_configuration_takes_no_snapshot() {
         !fourth(&run).0,
         "its configuration is far behind in the log"
     );
-    assert_eq!(act(&mut run, "snapshot 4"), Some(Skipped::NothingToDo));
+    let why = act(&mut run, "snapshot 4").expect("it is skipped");
+    assert!(why.to_string().contains("knows no members"), "{why}");
     until(&mut run, "it is told", |run| fourth(run).0);
     run.seek_time(Time(2_900_000));
     assert_eq!(act(&mut run, "snapshot 4"), None);

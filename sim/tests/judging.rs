@@ -93,7 +93,7 @@ fn what_does_not_come_out_says_what_was_seen_when() {
         ),
         ("expect x=5 on 1 at 2100ms", "server 1: down"),
         ("expect commit 9 by 1s", "server 1: committed 2"),
-        ("expect log 1: 1 1 1 at 1s", "log to 2 of term 1"),
+        ("expect log 1: 1 1 1 at 1s", "server 1: log 1 1"),
         ("expect converged at 515ms", "server 2: log to"),
         ("expect term 2 at 1s", "server 1: term 1"),
         ("expect x=5 on exactly 2 of all at 1s", "server 3: x=5"),

@@ -231,7 +231,7 @@ fn take(host: &mut Host, step: &Step) -> Result<String, String> {
     match step {
         Step::Hear(from, term, said) => return hear(host, *from, *term, said),
         Step::TimeOut => host.time_out(),
-        Step::Campaign => host.server.campaign(host.now),
+        Step::Campaign => _ = host.server.campaign(host.now),
         Step::Propose => drop(host.server.propose(host.now, vec![7])),
         Step::Land => drop(host.land()),
         Step::Report(place) => drop(host.report(*place)),

@@ -321,7 +321,7 @@ impl Display for Hindrance {
             ),
             Hindrance::NothingApplied(id) => write!(
                 f,
-                "server {id} has applied nothing that is not in a snapshot"
+                "server {id} has applied nothing new, or knows no members yet"
             ),
             Hindrance::NoLink(id) => write!(f, "server {id} has no link to itself"),
             Hindrance::TooFewMayLead => write!(

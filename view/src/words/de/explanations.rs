@@ -168,7 +168,7 @@ pub(super) const REFUSAL_TEXTS: RefusalTexts = RefusalTexts {
     may_not_lead: text("Server {0} darf nicht führen und beginnt keine Wahl"),
     promised: text("Server {0} beginnt keine Wahl, solange die Lease seines Leaders gelten kann"),
     nothing_applied: text(
-        "Server {0} hat nichts angewendet, was nicht schon in einem Snapshot steht",
+        "Server {0} hat nichts Neues angewendet oder kennt noch keine Mitglieder",
     ),
     no_link: text("Server {0} hat keine Verbindung zu sich selbst"),
     too_few_may_lead: "wer führen darf, bildet kein Quorum; sie zu heilen verspricht also nichts",
