@@ -1,13 +1,14 @@
 //! What can be done to a server, its disk and its clock; and to those of all servers.
 
+use raftworks_sim::outlook::{Outlook, Service};
 use raftworks_sim::scenario::{OrOff, Percent, Us};
 use raftworks_sim::{
-    Action, ClockFault, DiskFault, DiskState, Fault, Host, Index, Keeps, MemberChange, Selector,
-    Setting, Span, World,
+    Action, ClockFault, DiskFault, DiskState, Fault, Host, Index, Keeps, MemberChange,
+    MemberSettings, Own, Selector, ServerId, Setting, Span, World,
 };
 
 use super::super::settings::{Part, governing, part, regressed};
-use super::{Choice, Consequence, Control, ControlId, Effect, Group, Topic, common, group};
+use super::{Choice, Consequence, Control, ControlId, Effect, Group, Input, Topic, common, group};
 use crate::words;
 
 pub(super) fn groups(world: &World, host: &Host) -> Vec<Group> {
@@ -71,6 +72,29 @@ fn administration(world: &World, host: &Host, who: &Selector) -> Vec<Control> {
         controls.push(button(ControlId::Readmit, Action::Readmit));
     }
     controls
+        .extend(force_members(world, host).map(|it| Control::button(ControlId::ForceMembers, it)));
+    controls
+}
+
+/// Where the voters that a server reaches are no quorum: they are the members from now on.
+fn force_members(world: &World, host: &Host) -> Option<Action> {
+    let (outlook, configuration) = (Outlook::new(world), host.server().configuration());
+    let is_left = |id: ServerId| outlook.obstacle(host.id(), id, Service::Vote).is_none();
+    if !is_left(host.id()) || !host.server().may_campaign() || configuration.is_quorum(is_left) {
+        return None;
+    }
+    let left = configuration
+        .voters()
+        .iter()
+        .copied()
+        .filter(|id| is_left(*id));
+    let members = MemberSettings {
+        voters: left.clone().collect(),
+        witnesses: left.filter(|id| configuration.is_witness(*id)).collect(),
+        ..MemberSettings::default()
+    };
+    let on = Selector::Server(host.id());
+    Some(Action::ForceMembers { members, on })
 }
 
 /// Crashes of other kinds, and what becomes of what is on the disk.
@@ -114,10 +138,30 @@ fn meant<'a>(world: &'a World, who: &Selector) -> Vec<&'a Host> {
 fn speed(world: &World, host: &Host, who: &Selector) -> Vec<Control> {
     let mut controls = disks(world, who);
     let id = host.id();
-    let now = world.settings().config_of(id).priority.to_string();
+    let config = world.settings().config_of(id);
+    let now = config.priority.to_string();
     let prefer = |priority| Action::Switch(Setting::Priority(id, priority)).into();
     let steps = [0, 1, 2, 3, 5, 10];
     controls.push(Control::slider(ControlId::Priority, now, &steps, prefer));
+    let own = |own| Effect::from(Action::Switch(Setting::Own(id, own)));
+    let now = Span::between(
+        config.election_timeout_min_us,
+        config.election_timeout_max_us,
+    );
+    let usual = world.settings().election_timeout;
+    let spans = [1, 2, 4, 8].map(|times| Span::between(usual.min_us * times, usual.max_us * times));
+    let wait = |span| own(Own::ElectionTimeout(span));
+    controls.push(Control::slider(
+        ControlId::OwnTimeout,
+        now.to_string(),
+        &spans,
+        wait,
+    ));
+    let (on, toggle) = (config.campaigns, own(Own::Campaign(!config.campaigns)));
+    controls.push(Control::new(
+        ControlId::MayLead,
+        Input::Checkbox { on, toggle },
+    ));
     controls
 }
 

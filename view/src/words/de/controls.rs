@@ -81,6 +81,21 @@ pub(in crate::words) const CONTROLS: Controls = Controls {
             "Er stürzt ab, und alles, was er je geschrieben hat, ist verloren",
             "Datenverlust, neue Platte, Plattenausfall",
         ),
+        force_members: control(
+            "Ohne die fehlenden weitermachen",
+            "Erzwingt neue Mitglieder: die Wähler, die er noch erreicht. Bestätigte Schreibzugriffe können verloren gehen",
+            "Mitglieder erzwingen, Quorum für immer weg, Notfall",
+        ),
+        may_lead: control(
+            "Darf führen",
+            "Sonst speichert und wählt er, beginnt aber keine Wahl",
+            "führt nie, kandidiert nicht",
+        ),
+        own_timeout: control(
+            "Sein Wahl-Timeout",
+            "Wie lange nur dieser Server auf einen Leader wartet",
+            "eigener Timeout, ferner Server",
+        ),
         readmit: control(
             "Wieder zählen lassen",
             "Ihn wieder wählen lassen, obwohl er Bestätigtes vergessen hat",

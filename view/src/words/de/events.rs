@@ -452,7 +452,7 @@ pub(in crate::words) const ACTIONS: Actions = Actions {
     wipe: text("Alles auf der Platte von {0} ist verloren."),
     readmit: text("Die Aussagen von {0} zählen wieder."),
     force_members: text("Die Mitglieder sind jetzt {0}, erzwungen auf {1}."),
-    switch: text("Ab jetzt auf allen Servern: „{0}“."),
+    switch: text("Ab jetzt gilt: „{0}“."),
     dropped: text("Verworfen: „{0}“."),
     duplicated: text("Doppelt gesendet: „{0}“."),
     held: text("Angehalten: „{0}“."),

@@ -81,6 +81,21 @@ pub(in crate::words) const CONTROLS: Controls = Controls {
             "It crashes, and everything that it ever wrote is lost",
             "lose data, delete, new disk, disk failure",
         ),
+        force_members: control(
+            "Go on without the missing",
+            "Forces new members on it: the voters that it still reaches. Committed writes can be lost",
+            "force members, quorum gone for ever, disaster recovery",
+        ),
+        may_lead: control(
+            "May lead",
+            "If not, it stores and votes, and starts no election",
+            "never leads, campaign off",
+        ),
+        own_timeout: control(
+            "Its election timeout",
+            "How long this server alone waits for a leader",
+            "own timeout, distant server",
+        ),
         readmit: control(
             "Let it count again",
             "You say that it may vote again, although it forgot what it had confirmed",

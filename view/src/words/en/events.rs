@@ -440,7 +440,7 @@ pub(in crate::words) const ACTIONS: Actions = Actions {
     wipe: text("Everything on the disk of {0} is lost."),
     readmit: text("What {0} says counts again."),
     force_members: text("The members are {0} now, forced on {1}."),
-    switch: text("From now on, on all servers: {0}."),
+    switch: text("From now on: {0}."),
     dropped: text("Dropped: {0}."),
     duplicated: text("Sent twice: {0}."),
     held: text("Held: {0}."),
