@@ -117,6 +117,8 @@ pub struct Chart {
     drawn: usize,
     last: Option<Mark>,
     bands: Vec<Band>,
+    /// The highest term that had a leader, and the highest in which votes were asked for.
+    led: Term,
     highest: Term,
     /// Who is down, or that links are cut, and since where.
     open: Vec<(Option<ServerId>, f64)>,
@@ -182,6 +184,13 @@ impl Chart {
         match mark.kind {
             MarkKind::Election => self.begin_band(mark.term, false, x),
             MarkKind::Leader => self.begin_band(mark.term, true, x),
+            // Those who asked for votes meanwhile did not unseat it.
+            MarkKind::Commit if mark.term == self.led => {
+                let own = self.bands.iter().rposition(|band| band.led);
+                if let Some(own) = own.filter(|own| self.bands[*own].term == mark.term.0) {
+                    self.bands.truncate(own + 1);
+                }
+            }
             MarkKind::Crash | MarkKind::Pause => self.open.push((who, x)),
             MarkKind::Partition if !self.open.iter().any(|(server, _)| server.is_none()) => {
                 self.open.push((None, x));
@@ -215,10 +224,13 @@ impl Chart {
     }
 
     fn begin_band(&mut self, term: Term, led: bool, x: f64) {
-        if term < self.highest || (term == self.highest && !led) {
+        if term < self.led || (term <= self.highest && !led) {
             return;
         }
-        self.highest = term;
+        self.highest = term.max(self.highest);
+        if led {
+            self.led = term;
+        }
         self.end_band(x);
         self.bands.push(Band {
             term: term.0,
@@ -354,5 +366,15 @@ mod tests {
         ));
         assert!(view.commits.matches('M').count() <= 601);
         assert!(view.whole_us >= 60_000_000 && view.frontier <= WIDTH);
+    }
+
+    #[test]
+    fn a_candidate_that_is_cut_off_ends_no_term() {
+        let text = "servers 3\nuntil 3s\nclient pause 20ms\nat 500ms isolate follower\n";
+        let bands = timeline(&run_of(text, 3_000_000)).bands;
+        assert!(
+            bands.iter().any(|it| it.led && it.width > 0.8 * WIDTH),
+            "{bands:?}"
+        );
     }
 }
