@@ -28,6 +28,7 @@ const select = async what => {
   document.querySelector('.cluster').dispatchEvent(new MouseEvent('click', { bubbles: true, clientX: left + width / 2, clientY: top + height / 2 }));
   await there(`[data-key=${what}].chosen`);
 };
+const onTo = async selector => { for (;;) { raftworks.pause(); for (let n = 0; n < 6; n++) await new Promise(requestAnimationFrame); if (document.querySelector(selector)) return; key('ArrowRight'); } };
 const open = (text, us) => { raftworks.open(text); raftworks.pause(); if (us) raftworks.seekTime(us); };
 ";
 
@@ -75,6 +76,16 @@ const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
 /// All of them.
 pub(crate) const VIEWS: &[View] = &[
     view("first", "index.html", "raftworks.pause()"),
+    view(
+        "bet",
+        "index.html",
+        "await onTo('[data-part=invited]'); await press('[data-part=invited]'); await onTo('[data-bet]')",
+    ),
+    view(
+        "reveal",
+        "index.html",
+        "await onTo('[data-part=invited]'); await press('[data-part=invited]'); await onTo('[data-bet]'); await press('[data-bet]'); await onTo('[data-part=outcome]')",
+    ),
     view("explore", RUN, "await select('server-5')"),
     view("crashed", RUN, "await select('server-3')"),
     view(

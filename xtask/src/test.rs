@@ -250,6 +250,7 @@ fn webkit() -> Outcome {
 fn in_browser(name: &str, variable: &str, driver: PathBuf) -> Outcome {
     let mut command = cargo(&["run", "--quiet", "--package", "e2e", "--"]);
     command.args(["test", "--browser", name]);
+    command.env("AXE", tools::axe()?);
     run_command(command.env(variable, driver))
 }
 

@@ -21,7 +21,7 @@ for (let text = walker.nextNode(); text; text = walker.nextNode()) {
 // Labels of the picture and of the bar. What moves passes over them, and what is open lies
 // over them.
 const labels = [];
-for (const it of document.querySelectorAll(".cluster text, .bar text, .picture > .on:not(.verbs, .gate)")) {
+for (const it of document.querySelectorAll(".cluster text, .chart.worlds text, .bar text, .picture > .on:not(.verbs, .gate)")) {
   if (!isShown(it) || it.closest(".message, .crowd")) continue;
   const { left, top, right, bottom } = it.getBoundingClientRect();
   // A box is higher than its letters.

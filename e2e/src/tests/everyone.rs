@@ -8,7 +8,7 @@ use super::{Test, once, test};
 use crate::browser::{Browser, Look, Step, check, equal};
 use crate::driver::Kind;
 use crate::server::Server;
-use crate::views::VIEWS;
+use crate::views::{VIEWS, View};
 
 const fn every(name: &'static str, look: Look, run: fn(&Browser<'_>, &Server) -> Step) -> Test {
     once(Test {
@@ -18,11 +18,47 @@ const fn every(name: &'static str, look: Look, run: fn(&Browser<'_>, &Server) ->
     })
 }
 
+/// What each browser lays out in its own way: the rooms, and what takes the sentence.
+const MAIN_VIEWS: [&str; 15] = [
+    "first",
+    "bet",
+    "reveal",
+    "explore",
+    "violation",
+    "break-it",
+    "find",
+    "contents",
+    "lecture",
+    "gate",
+    "labs",
+    "speed",
+    "worlds",
+    "attacks",
+    "embed",
+];
+
+const fn main_views(name: &'static str, look: Look) -> Test {
+    Test {
+        look,
+        not_in: &[(Kind::Chromium, "every view is looked at there")],
+        ..test(name, "index.html", in_main_views)
+    }
+}
+
 pub(super) const TESTS: &[Test] = &[
     every("every_view_on_a_laptop", Look::DESKTOP, in_english),
     every("every_view_on_a_phone", Look::PHONE, in_english),
     every("every_view_on_a_tablet_in_german", Look::TABLET, in_german),
-    once(test("text_on_colours_is_read", "index.html", contrast)),
+    main_views("main_views_on_a_laptop", Look::DESKTOP),
+    main_views("main_views_on_a_tablet", Look::TABLET),
+    main_views(
+        "main_views_on_a_phone",
+        Look {
+            touch: false,
+            ..Look::PHONE
+        },
+    ),
+    test("text_on_colours_is_read", "index.html", contrast),
     test(
         "every_control_is_reached_by_tab",
         "index.html#v=2&scenario=leader-crash&at=224",
@@ -68,18 +104,31 @@ fn texts(value: &Value) -> Vec<String> {
 }
 
 fn in_english(browser: &Browser<'_>, server: &Server) -> Step {
-    every_view(browser, server, None)
+    judge(browser, server, VIEWS.iter(), None)
 }
 
 /// German is longer, and nothing English is left in it.
 fn in_german(browser: &Browser<'_>, server: &Server) -> Step {
-    every_view(browser, server, Some("de"))
+    judge(browser, server, VIEWS.iter(), Some("de"))
+}
+
+fn in_main_views(browser: &Browser<'_>, server: &Server) -> Step {
+    let views = VIEWS.iter().filter(|view| MAIN_VIEWS.contains(&view.name));
+    equal("views", views.clone().count(), MAIN_VIEWS.len())?;
+    judge(browser, server, views, None)
 }
 
 /// Looks at each view, in light and dark, and collects what is wrong.
-fn every_view(browser: &Browser<'_>, server: &Server, language: Option<&str>) -> Step {
+fn judge<'a>(
+    browser: &Browser<'_>,
+    server: &Server,
+    views: impl Iterator<Item = &'a View>,
+    language: Option<&str>,
+) -> Step {
+    // Names and roles are the same in every browser; colours are looked at in all.
+    let light = (browser.kind() != Kind::Chromium).then_some("light");
     let mut found = Vec::new();
-    for view in VIEWS {
+    for view in views {
         view.show(browser, server, language)?;
         let look = |script: &str, arguments: &Value| {
             let said = browser.run_with(script, arguments);
@@ -88,7 +137,7 @@ fn every_view(browser: &Browser<'_>, server: &Server, language: Option<&str>) ->
         let axe = include_str!("../scripts/axe.js");
         let mut said = vec![
             look(include_str!("../scripts/judge.js"), &json!([]))?,
-            look(axe, &json!([]))?,
+            look(axe, &json!([light]))?,
             look(axe, &json!(["dark"]))?,
         ];
         if language.is_some() {
