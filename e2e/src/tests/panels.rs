@@ -436,7 +436,8 @@ fn rule(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-room=break-it]")?;
     browser.click("[data-rule=one-vote]")?;
     there("broken")?;
-    // Workers search the reader's own cluster.
+    // Workers search the reader's own cluster meanwhile.
+    says(browser, ".words", "See it in your own cluster")?;
     browser.click("[data-does=another-way]")?;
     let found = "return document.body.innerText.includes('Found in your own cluster')";
     browser.wait("a run of the reader's own cluster", found)?;

@@ -50,9 +50,9 @@ fn BreakIt(props: &BreakItProps) -> Html {
         )
     });
     let (missing, playing) = *view;
-    // Which rule was put back, and in which story: in any other it means nothing.
+    // Which rule was put back, and in which run: in any other it means nothing.
     let put_back = use_state(|| None::<(Rule, u64)>);
-    let holds = put_back.filter(|(_, account)| *account == playing);
+    let holds = put_back.filter(|(_, run)| *run == playing);
     let take = ui.run.reform(Command::TakeAway);
     match (missing, holds) {
         (None, None) => html! { <Rules ui={ui.clone()} {take} /> },
@@ -251,6 +251,8 @@ enum Search {
         /// What each of them has tried, or nothing when it has given up.
         tried: Vec<Option<u64>>,
     },
+    /// It found this scenario, while the reader watched the known example.
+    Found(String),
     /// There is none that is found easily.
     Failed,
 }
@@ -312,21 +314,30 @@ fn Missing(props: &MissingProps) -> Html {
     };
     let told = {
         let (player, search, update) = (player.clone(), search.clone(), update.clone());
+        let turn = turn.clone();
         Callback::from(move |(worker, text): (u32, String)| {
             let news = News::read(&text).unwrap_or(News::Nothing);
             let mut state = search.borrow_mut();
             let found = state.as_mut().and_then(|search| search.hear(worker, news));
             if let Some(text) = found {
-                *state = None;
+                // Nobody asked for the first search: what is being read stays.
+                let is_asked_for = *turn.borrow() > 1;
+                *state = (!is_asked_for).then(|| Search::Found(text.clone()));
                 drop(state);
-                play(&player, &text, rule);
+                if is_asked_for {
+                    play(&player, &text, rule);
+                }
             }
             update.force_update();
         })
     };
     let look = {
         let (search, player) = (search.clone(), player.clone());
-        Callback::from(move |_: MouseEvent| {
+        Callback::from(move |()| {
+            if let Some(Search::Found(text)) = search.take() {
+                play(&player, &text, rule);
+                return update.force_update();
+            }
             let from = before(&player).and_then(|branch| player.mirror(branch));
             let link = from.as_ref().unwrap_or(&player).link();
             let link = link.split_once('#').map_or("", |(_, link)| link);
@@ -350,6 +361,14 @@ fn Missing(props: &MissingProps) -> Html {
             update.force_update();
         })
     };
+    {
+        let (look, player) = (look.clone(), player.clone());
+        use_effect_with((), move |()| {
+            if before(&player).is_some() && failure_without(rule).is_some() {
+                look.emit(());
+            }
+        });
+    }
     let sentence = match &props.account {
         Some(account) => tell_failure(player, account),
         None => html! {
@@ -358,7 +377,7 @@ fn Missing(props: &MissingProps) -> Html {
     };
     let state = search.borrow();
     let progress = match &*state {
-        None => Html::default(),
+        None | Some(Search::Found(_)) => Html::default(),
         Some(Search::Failed) => html! { <p class="more" role="status">{ words.not_found }</p> },
         Some(Search::Works { tried, .. }) => {
             let tried: u64 = tried.iter().flatten().sum();
@@ -368,6 +387,7 @@ fn Missing(props: &MissingProps) -> Html {
             }
         }
     };
+    let is_found = matches!(&*state, Some(Search::Found(_)));
     let may_look =
         !matches!(&*state, Some(Search::Works { .. })) && failure_without(rule).is_some();
     let instead = html! {
@@ -376,7 +396,7 @@ fn Missing(props: &MissingProps) -> Html {
             <div class="do">
                 <button type="button" class="pill" data-does="put-back" onclick={put_back}>{ words.put_back }</button>
                 if may_look {
-                    <button type="button" class="plain" data-does="another-way" onclick={look}>{ words.another_way }</button>
+                    <button type="button" class="plain" data-does="another-way" onclick={look.reform(drop)}>{ if is_found { words.in_your_cluster } else { words.another_way } }</button>
                 }
             </div>
             { progress }

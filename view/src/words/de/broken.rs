@@ -315,6 +315,7 @@ pub(in crate::words) const BREAK_IT: BreakIt = BreakIt {
     holds_more: "Dieselben Störungen kommen zu denselben Zeiten. Diesmal gilt die Regel.",
     take_again: "Wieder wegnehmen",
     all_rules: "Alle Regeln",
+    in_your_cluster: "Im eigenen Cluster ansehen",
     another_way: "Ein anderer Weg zum Fehler",
     searching: text("Der eigene Cluster läuft ohne die Regel, immer wieder. Bisher {0}-mal."),
     not_found: "Der eigene Cluster hat so nicht versagt, wie oft er auch lief.",

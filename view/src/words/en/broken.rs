@@ -312,6 +312,7 @@ pub(in crate::words) const BREAK_IT: BreakIt = BreakIt {
     holds_more: "The same faults come at the same moments. This time the rule holds.",
     take_again: "Take it away again",
     all_rules: "All rules",
+    in_your_cluster: "See it in your own cluster",
     another_way: "Another way it fails",
     searching: text("Your own cluster runs without the rule, again and again. So far {0} times."),
     not_found: "Your own cluster did not fail like this, however often it was tried.",
