@@ -403,8 +403,9 @@ fn all_named(run: &Run, selection: Selection) -> Vec<Offer> {
         kind: Kind::Show,
         command: Command::Page(Change::Ask(Some(question))),
     }));
-    // A chapter is found by what goes wrong without its rule.
-    let shown = |key| scenarios::chapter(key).and_then(scenarios::shown_rule);
+    // A chapter or a scenario is found by what goes wrong without its rule.
+    let shown =
+        |key| scenarios::chapter(key).map_or(scenarios::related_rule(key), scenarios::shown_rule);
     all.extend(scenarios::LIST.iter().map(|file| Offer {
         name: file.title().to_owned(),
         also: shown(file.key).map_or("", |rule| words::rule_text(rule).also),

@@ -210,6 +210,17 @@ pub fn shown_rule(chapter: usize) -> Option<Rule> {
     SHOWN.get(chapter.checked_sub(1)?).copied().map(Rule::Raft)
 }
 
+/// A rule without which one would see what this scenario is about.
+pub fn related_rule(key: &str) -> Option<Rule> {
+    Rule::find(match key {
+        "wiped-disk" => "vote-after-write",
+        "minority-partition" | "quorum-gone" => "commit-majority",
+        "read-index" | "lease-read" | "clock-out-of-bounds" => "confirm-reads",
+        "split-vote" | "narrow-timeouts" | "quorum-loss" => "random-timeouts",
+        _ => return None,
+    })
+}
+
 /// The chapter with this number, from 1.
 pub fn chapter_file(number: usize) -> Option<&'static ScenarioFile> {
     on_shelf(Shelf::Course).nth(number.checked_sub(1)?)

@@ -38,6 +38,8 @@ fn things_are_found_by_what_people_call_them() {
         let rules = found(&all, typed);
         let rule = rules.iter().find(|offer| offer.kind == Kind::BreakIt);
         assert!(rule.is_some(), "{typed}");
+        let plays = |offer: &Offer| matches!(offer.command, Command::Scenario(_));
+        assert!(rules.iter().any(plays), "{typed}");
     }
     let typed = found(&all, "partition 1 | 2 3");
     assert_eq!(typed[0].name, "partition 1 | 2 3");

@@ -31,6 +31,7 @@ pub struct Threats {
     pub show_all: &'static str,
     pub show_few: &'static str,
     pub lesson: &'static str,
+    pub legend: &'static str,
     /// What comes of an attack that is played.
     pub is_stuck: &'static str,
     pub was_read: &'static str,

@@ -152,6 +152,7 @@ fn Threats(ui: &Ui) -> Html {
                 if is_caught {
                     <Proof key={threat.name()} {threat} />
                 }
+                <p class="quiet">{ words.legend }</p>
                 <div class="do">
                     <button type="button" class="plain" data-does="all-attacks" aria-expanded={shows_all.to_string()} onclick={toggle}>{ if *shows_all { words.show_few } else { words.show_all } }</button>
                     <a class="plain" href="threats.html" target="_blank" rel="noopener">{ words::labs().how }</a>

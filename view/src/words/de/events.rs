@@ -195,7 +195,7 @@ pub(in crate::words) const NOTES: Notes = Notes {
         "§5.2",
     ),
     elected: line(
-        "Server {0} hat eine Mehrheit der Stimmen: er führt Term {1}.",
+        "Server {0} hat genug Stimmen: er führt Term {1}.",
         "Wahl eines Leaders",
         "§5.2",
     ),

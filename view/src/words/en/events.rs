@@ -187,7 +187,7 @@ pub(in crate::words) const NOTES: Notes = Notes {
         "§5.2",
     ),
     elected: line(
-        "Server {0} has a majority of votes: it leads term {1}.",
+        "Server {0} has enough votes: it leads term {1}.",
         "leader election",
         "§5.2",
     ),

@@ -24,7 +24,7 @@ pub(in crate::words) const MEASURING: Measuring = Measuring {
         messages: text("Its servers send {0} messages a second."),
     },
     nothing: "There was nothing to measure.",
-    again_and_again: "What you play runs a hundred times. The same is done to the cluster, but messages, disks and timeouts take other times.",
+    again_and_again: "Your scenario runs a hundred times, with the same faults and different random delays.",
     sure: text("So the truth lies between {0} and {1}, with 95 % confidence."),
     adds_client: "A client is added that asks all the time.",
     adds_crash: "The leader is made to crash after a second.",
