@@ -38,7 +38,7 @@ pub struct Chart {
 }
 
 impl Chart {
-    fn new(name: &str, drawing: Drawing, size: (f64, f64)) -> Chart {
+    pub(crate) fn new(name: &str, drawing: Drawing, size: (f64, f64)) -> Chart {
         Chart {
             name: name.to_owned(),
             drawing: drawing.into_text(),

@@ -4,6 +4,7 @@
 mod picture;
 mod verdicts;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 pub use raftworks_labs::worlds::{App, Outcome};
@@ -13,6 +14,7 @@ use raftworks_sim::{ClientId, Run, Scenario, ServerId, Time};
 pub use picture::draw;
 pub use verdicts::conflicts;
 
+use crate::narration::reading_ms;
 use crate::words::situations::{capital, number};
 use crate::words::{self, AppWords};
 
@@ -89,6 +91,7 @@ enum Stage {
     Cut,
     /// Both sides have asked: that is where the worlds differ.
     Asked,
+    Mended,
     After,
 }
 
@@ -198,8 +201,11 @@ fn sentence(outcome: &Outcome, stage: Stage) -> (&'static str, String) {
         Stage::Before => (words.same_requests, words.the_difference),
         Stage::Asked if shows_it => (app.during, words.the_difference),
         Stage::Cut | Stage::Asked => (words.is_cut, words.the_difference),
-        Stage::After if !without.converged => (words.not_equal, words.the_difference),
-        Stage::After if shows_it => (app.after, app.lesson),
+        Stage::Mended => (words.is_mended, words.the_difference),
+        Stage::After if !without.converged && without.conflicts.is_empty() => {
+            (words.not_equal, words.the_difference)
+        }
+        Stage::After if shows_it && without.converged => (app.after, app.lesson),
         Stage::After if !without.rule_held => {
             let first = conflicts(outcome).into_iter().next();
             return (words.rule_broken, first.unwrap_or_default());
@@ -210,9 +216,31 @@ fn sentence(outcome: &Outcome, stage: Stage) -> (&'static str, String) {
     (headline, more.to_owned())
 }
 
+/// When each sentence begins, in microseconds, and how long it takes to read what is new in it.
+pub fn cues(outcome: &Outcome) -> Vec<(u64, f64)> {
+    let cut = outcome.cut.iter().flat_map(|cut| {
+        let read = cut.from.after_us(passed_us(outcome.until, CUT_S));
+        [Some(cut.from), Some(read), cut.until]
+    });
+    let answers = outcome.courses[1].requests.iter().map(|it| it.told_at);
+    let mut times: BTreeSet<Time> = cut.chain(answers).flatten().collect();
+    times.extend([Time(0), decided_at(outcome)]);
+    let (mut cues, mut before) = (Vec::new(), ("", String::new()));
+    for time in times {
+        let said = sentence(outcome, stage(outcome, time));
+        if said != before {
+            let more = if said.1 == before.1 { "" } else { &said.1 };
+            cues.push((time.0, reading_ms(&[said.0, more].join(" "))));
+            before = said;
+        }
+    }
+    cues
+}
+
 /// The servers on each side of the cut; without one, all of them.
 fn sides_of(outcome: &Outcome) -> Vec<Vec<ServerId>> {
-    let all = || vec![outcome.verdicts[1].servers.clone()];
+    let last = outcome.courses[1].shown.iter().map(|it| it.1.0).max();
+    let all = || vec![(1..=last.unwrap_or(0)).map(ServerId).collect()];
     outcome
         .cut
         .as_ref()
@@ -248,8 +276,12 @@ fn passed_us(until: Time, seconds: u64) -> u64 {
 fn decided_at(outcome: &Outcome) -> Time {
     let [with_raft, without] = &outcome.courses;
     let agreed = with_raft.agreed_at.zip(without.agreed_at);
-    let conflicts = outcome.verdicts[1].conflicts.iter();
-    let done = conflicts.filter_map(|request| without.requests[*request].told_at);
+    // Where requests can be in conflict, the last one may still be.
+    let may_conflict = words::worlds().apps.of(outcome.app).gets.is_some();
+    let done = without
+        .requests
+        .iter()
+        .filter_map(|it| it.told_at.filter(|_| may_conflict));
     done.fold(agreed.map_or(outcome.until, |(a, b)| a.max(b)), Time::max)
 }
 
@@ -277,8 +309,10 @@ fn stage(outcome: &Outcome, now: Time) -> Stage {
         .is_none_or(|cut| now >= cut.from.after_us(passed_us(outcome.until, CUT_S)));
     if have_all_asked && is_cut_read {
         Stage::Asked
-    } else {
+    } else if is_cut(outcome.cut.as_ref(), now) {
         Stage::Cut
+    } else {
+        Stage::Mended
     }
 }
 

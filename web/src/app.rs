@@ -131,7 +131,12 @@ fn perform(player: &Player, page: &Page, change: &UseReducerDispatcher<Shown>, c
             if let Change::Room(room) = next {
                 if page.room == Room::Worlds && room != page.room {
                     // The reader finds their own cluster again.
-                    player.leave_scenario();
+                    player.leave_application();
+                    player.set_pace(Pace::Reading);
+                }
+                if page.room == Room::Learn && room.is_in(Room::Labs) {
+                    // The chapter must not go on to crash servers behind a question.
+                    player.pause();
                 }
                 learn::enter(player, room);
             }
@@ -166,7 +171,7 @@ fn perform(player: &Player, page: &Page, change: &UseReducerDispatcher<Shown>, c
 
 fn go(player: &Player, page: &Page, to: Move) {
     // Where somebody is told something, one step is a sentence.
-    let is_told = page.room == Room::Learn || page.is_lecture;
+    let is_told = matches!(page.room, Room::Learn | Room::Worlds) || page.is_lecture;
     let faster = |faster| {
         let speed = next_speed(player.head().speed, faster);
         player.set_pace(Pace::Fixed(speed));
@@ -210,6 +215,7 @@ fn Site(ui: &Ui) -> Html {
     use_keys(ui);
     use_menus();
     use_pointing(player);
+    use_application(ui);
     let is_not_ring = page.projection != Projection::Ring;
     let fails = use_view(player, ViewPace::Calm, (), |(), run, _| {
         !run.latest().violations().is_empty()
@@ -280,6 +286,20 @@ fn Site(ui: &Ui) -> Html {
             }
         </div>
     }
+}
+
+/// A scenario with an application is shown in both worlds, wherever it comes from.
+#[hook]
+fn use_application(ui: &Ui) {
+    let has_one = use_view(&ui.player, ViewPace::Calm, (), |(), run, _| {
+        run.scenario().cluster.application.is_some()
+    });
+    let ui = ui.clone();
+    use_effect_with(*has_one, move |has_one| {
+        if *has_one && ui.page.room != Room::Worlds {
+            ui.run.emit(Command::Page(Change::Room(Room::Worlds)));
+        }
+    });
 }
 
 /// What the laboratory says, while the reader is there and nothing else is open.

@@ -7,6 +7,7 @@
 //! move.
 
 pub mod branches;
+mod cues;
 mod frames;
 mod interesting;
 mod questions;
@@ -82,6 +83,7 @@ struct Inner {
     sinks: RefCell<Vec<(u64, FrameSink)>>,
     script_ms: RefCell<VecDeque<f64>>,
     notice: RefCell<Option<Notice>>,
+    cues: RefCell<cues::Cues>,
     questions: questions::Questions,
     search: search::Search,
     /// Another number means that events are other ones than they were.
@@ -157,6 +159,7 @@ impl Player {
             sinks: RefCell::default(),
             script_ms: RefCell::default(),
             notice: RefCell::default(),
+            cues: RefCell::default(),
             questions: questions::Questions::default(),
             search: search::Search::default(),
             generation: Cell::new(0),

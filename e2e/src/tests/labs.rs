@@ -283,6 +283,11 @@ fn worlds(browser: &Browser<'_>, server: &Server) -> Step {
     browser.click("[data-room=explore]")?;
     let own = "return !raftworks.link().includes('application')";
     browser.wait("the reader's own cluster", own)?;
+    // It stays, too, for whoever comes back by the address.
+    browser.run(&format!("location.hash = {shared}"))?;
+    says(browser, "The servers agree again, and 60 € are missing.")?;
+    browser.click("[data-room=explore]")?;
+    browser.wait("the reader's own cluster again", own)?;
     // Whoever follows the link, or embeds it, sees both worlds of the same run.
     for page in ["index.html#room=worlds&", "embed.html?autoplay=0#"] {
         browser.go("about:blank")?;

@@ -5,7 +5,7 @@ use raftworks_core::{ServerId, Time};
 
 use super::World;
 use crate::draw::Purpose;
-use crate::flight::{Address, Fate};
+use crate::flight::{Address, Fate, MessageId};
 use crate::link::Travel;
 use crate::lognormal::KnownCurve;
 
@@ -20,8 +20,16 @@ const SPELL_US: u64 = 10_000;
 pub const APPLICATIONS: [&str; 6] = ["cart", "likes", "bank", "seats", "name", "configuration"];
 
 impl World {
+    /// What the delay and the fate of a message are drawn by.
+    pub(super) fn travel_key(&self, id: MessageId) -> [u64; 4] {
+        match self.settings.application {
+            Some(_) => self.key_by_time(id.from, id.to, self.now),
+            None => self.key_of(id),
+        }
+    }
+
     /// What is drawn by, for any message that leaves on this link at this time.
-    pub(super) fn key_by_time(&self, from: Address, to: Address, at: Time) -> [u64; 4] {
+    fn key_by_time(&self, from: Address, to: Address, at: Time) -> [u64; 4] {
         let ends = (self.end_place(from) as u64) << 32 | self.end_place(to) as u64;
         [ends, NO_MESSAGE, at.0 / SPELL_US, 0]
     }

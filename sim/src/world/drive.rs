@@ -336,10 +336,7 @@ impl World {
         packet: Packet,
         copy_of: Option<u32>,
     ) -> u32 {
-        let key = match self.settings.application {
-            Some(_) => self.key_by_time(id.from, id.to, self.now),
-            None => self.key_of(id),
-        };
+        let key = self.travel_key(id);
         let link = &mut self.links[place];
         let bytes = if link.plain { 0 } else { packet.size_bytes() };
         let Travel { takes_us, mut fate } = link.travel(self.draw, key, self.now, bytes);

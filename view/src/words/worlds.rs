@@ -33,6 +33,7 @@ pub struct Worlds {
     /// The sentences that all applications share.
     pub soon: Text<2>,
     pub is_cut: &'static str,
+    pub is_mended: &'static str,
     pub the_difference: &'static str,
     pub in_time: &'static str,
     pub nothing_lost: &'static str,

@@ -4,6 +4,7 @@
 use std::f64::consts::TAU;
 
 use super::{Fact, WorldView, WorldsView};
+use crate::charts::Chart;
 use crate::fixed::tenths;
 use crate::picture::Point;
 use crate::picture::svg::{Anchor, Drawing};
@@ -15,10 +16,10 @@ const MOST_SERVERS: usize = 9;
 const DESIGNED: (f64, f64) = (400.0, 520.0);
 
 /// Draws them in a place of this size.
-pub fn draw(view: &WorldsView, (width, height): (f64, f64)) -> String {
+pub fn draw(view: &WorldsView, (width, height): (f64, f64)) -> Chart {
     let mut drawing = Drawing::default();
     if width < 1.0 || height < 1.0 {
-        return drawing.into_text();
+        return Chart::new(view.headline, drawing, (width, height));
     }
     let is_tall = width < 500.0 && height > width;
     let (across, down) = if is_tall {
@@ -53,7 +54,7 @@ pub fn draw(view: &WorldsView, (width, height): (f64, f64)) -> String {
     };
     let at = |(x, y): (f64, f64)| Point { x, y };
     drawing.line("between", at(from), at(to));
-    drawing.into_text()
+    Chart::new(view.headline, drawing, (width, height))
 }
 
 /// Where one world is drawn.
@@ -67,11 +68,16 @@ impl Area {
     fn draw(&self, world: &WorldView, is_cut: bool, drawing: &mut Drawing) {
         let scale = (self.width / DESIGNED.0).min(self.height / DESIGNED.1);
         let scale = scale.clamp(0.5, 1.3);
-        let radius = (self.width * 0.34).min(self.height * 0.28);
-        let middle = self
+        // Above the ring stand the name and what one side is told, below it the other.
+        let free = self.height / 2.0 - 34.0 - 37.0 * scale;
+        let radius = (self.width * 0.34)
+            .min(self.height * 0.28)
+            .min(free)
+            .max(20.0);
+        let middle = self.corner.plus(self.width / 2.0, self.height / 2.0 + 10.0);
+        let head = self
             .corner
-            .plus(self.width / 2.0, self.height / 2.0 + 6.0 * scale);
-        let head = self.corner.plus(24.0, 36.0);
+            .plus(24.0 * scale.min(1.0), 8.0 + 28.0 * scale.min(1.0));
         drawing.text(
             "world",
             head,
@@ -87,7 +93,7 @@ impl Area {
         };
         let counts: Vec<usize> = world.sides.iter().map(shown).collect();
         let step = TAU / counts.iter().sum::<usize>().max(2) as f64;
-        let size = (37.0 * scale).min(radius * (step / 2.0).sin() - 2.0);
+        let size = (37.0 * scale).min(radius * (step / 2.0).sin() * 0.95);
         let on_ring = |angle: f64, far: f64| middle.plus(far * angle.sin(), -far * angle.cos());
         // Clockwise from the top.
         let mut angle = -step * counts.first().copied().unwrap_or(0) as f64 / 2.0;

@@ -20,6 +20,7 @@ fn cells(row: &Row) -> [&str; 2] {
 #[test]
 fn an_account_is_told_step_by_step() {
     let outcome = outcome(App::Bank);
+    assert_eq!(cues(&outcome).len(), 4);
     let before = at(&outcome, 1_000);
     assert!(before.headline.starts_with("There are 100") && !before.is_cut);
     assert_eq!(
@@ -75,12 +76,12 @@ fn the_picture_has_all_servers_in_both_worlds() {
     let outcome = outcome(App::Bank);
     let view = at(&outcome, 4_500);
     for size in [(816.0, 656.0), (360.0, 420.0)] {
-        let drawn = draw(&view, size);
+        let drawn = draw(&view, size).drawing;
         assert_eq!(drawn.matches("class=\"purse").count(), 10);
         assert_eq!(drawn.matches("class=\"divides\"").count(), 2);
         assert!(!drawn.contains("NaN") && !drawn.contains("inf"));
     }
-    assert_eq!(draw(&view, (0.0, 0.0)), "");
+    assert_eq!(draw(&view, (0.0, 0.0)).drawing, "");
 }
 
 /// Whatever the reader played before they came here.
@@ -97,7 +98,7 @@ fn each_lesson_comes_out_on_the_cluster_of_each_scenario() {
                 "{}",
                 file.key
             );
-            assert!(view.is_over && !draw(&view, (360.0, 420.0)).contains("NaN"));
+            assert!(view.is_over && !draw(&view, (360.0, 420.0)).drawing.contains("NaN"));
         }
     }
 }
@@ -110,7 +111,7 @@ fn another_scenario_is_told_as_it_goes() {
         .concat();
     let three = format!("{clients}until 5s\nat 1s partition 1 2 | 3 4 | 5\n");
     let words = words::worlds();
-    assert_eq!(at(&of(&three).unwrap(), 9_000).headline, words.not_equal);
+    assert_eq!(at(&of(&three).unwrap(), 9_000).headline, words.rule_broken);
     let end = at(&of(&(three + "at 4s heal")).unwrap(), 9_000);
     assert_eq!((end.headline, end.conflicts.len()), (words.rule_broken, 2));
     assert!(end.more.ends_with("that were gone."), "{}", end.more);

@@ -47,7 +47,7 @@ pub(crate) fn groups(ui: &Ui, groups: &[Group], open: bool) -> Html {
         match group.topic {
             None => html! { <div key={place}>{ body }</div> },
             Some(topic) => html! {
-                <details key={place} {open} data-group={topic.key()}>
+                <details class="folded" key={place} {open} data-group={topic.key()}>
                     <summary>{ words::topic(topic) }</summary>
                     { body }
                 </details>

@@ -4,6 +4,7 @@ use raftworks_sim::Time;
 use raftworks_view::command::File;
 use raftworks_view::picture::Room;
 use raftworks_view::picture::film::{Cut, Subject, film};
+use raftworks_view::worlds;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, HtmlImageElement};
@@ -18,6 +19,9 @@ const SIZE: (f64, f64) = (1_200.0, 800.0);
 pub(crate) fn save_picture(player: &Player, file: File) {
     let svg = player.with(|run, head| {
         let now = Time(head.time_us);
+        if let Some(both) = worlds::outcome(run) {
+            return worlds::draw(&worlds::view(&both, now), SIZE).to_svg(&run.scenario().title);
+        }
         let cut = Cut {
             subject: Subject::default(),
             room: Room {

@@ -147,7 +147,7 @@ fn Refinement(props: &RefinementProps) -> Html {
 fn coverage(group: &Exercised) -> Html {
     let (seen, missing) = (group.seen.len(), group.missing.len());
     html! {
-        <details key={group.group} class="coverage" data-coverage={group.group}>
+        <details key={group.group} class="folded coverage" data-coverage={group.group}>
             <summary>{ words::exercised(group.group, seen, seen + missing) }</summary>
             <meter min="0" max={(seen + missing).to_string()} value={seen.to_string()}></meter>
             <ul class="chips" lang="en">{ for group.seen.iter().map(|(name, count)| html! {

@@ -166,12 +166,15 @@ impl Player {
         }
     }
 
-    /// Goes back to what was played before this scenario, whatever was done in it.
-    pub fn leave_scenario(&self) {
-        let title = || self.with(|run, _| run.scenario().title.clone());
-        let (left, branches) = (title(), self.with_tree(|tree| tree.branches().len()));
-        for _ in 0..branches {
-            if title() == left {
+    /// Whether what is played is an application, in two worlds.
+    pub fn plays_application(&self) -> bool {
+        self.with(|run, _| run.scenario().cluster.application.is_some())
+    }
+
+    /// Goes back to what was played before an application, whatever was done in it.
+    pub fn leave_application(&self) {
+        for _ in 0..self.with_tree(|tree| tree.branches().len()) {
+            if self.plays_application() {
                 self.leave_branch();
             }
         }

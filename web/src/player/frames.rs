@@ -73,7 +73,10 @@ impl Player {
             self.0.reading.look_ahead(&self.0.run.borrow());
             let speed = self.speed();
             self.0.reading.spend(wall_ms);
-            self.advance(pace::advance_us(wall_ms, speed), started);
+            let now_us = self.0.time_us.get();
+            let limit = self.0.cues.borrow_mut().spend(now_us as u64, wall_ms);
+            let most_us = limit.map_or(f64::MAX, |us| (us as f64 - now_us).max(0.0));
+            self.advance(pace::advance_us(wall_ms, speed).min(most_us), started);
         }
         self.tell(time_ms);
         self.draw();

@@ -126,12 +126,17 @@ impl Player {
     /// Goes to the next sentence of the scenario, or to the next event when there is none.
     pub fn next_sentence(&self) {
         let next = self.with(|run, _| until_next_sentence(run));
-        match next {
-            Some((number, _)) => {
+        let cue = self.0.cues.borrow().after(self.head().time_us);
+        match (next, cue) {
+            (Some((number, _)), _) => {
                 self.0.playing.set(false);
                 self.seek(number + 1);
             }
-            None => self.step_forward(),
+            (None, Some(us)) => {
+                self.pause();
+                self.seek_time(us);
+            }
+            (None, None) => self.step_forward(),
         }
     }
 
@@ -144,8 +149,11 @@ impl Player {
             let mut said = said.map(|mark| mark.number + 1);
             said.find(|&at| at < moment)
         });
+        let cue = self.0.cues.borrow().before(self.head().time_us);
         if let Some(at) = before {
             self.seek(at);
+        } else if let Some(us) = cue {
+            self.seek_time(us);
         }
     }
 

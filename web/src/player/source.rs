@@ -79,7 +79,13 @@ impl Player {
         let other = link.differs(&run).map(str::to_owned);
         self.0.playing.set(false);
         // Whoever goes back finds their other branches as they left them.
-        let tree = self.find_branch(&link);
+        let mut tree = self.find_branch(&link);
+        // And an application is played beside their own cluster.
+        let has_own = !self.plays_application() && self.with(|own, _| own.frontier() > 0);
+        if !tree && has_own && run.scenario().cluster.application.is_some() {
+            self.play_apart(Scenario::clone(run.scenario()), &run.scenario().title);
+            tree = true;
+        }
         let tree = tree.then(|| self.0.tree.replace(Tree::new("")));
         self.open(link.source, run);
         if let Some(tree) = tree {

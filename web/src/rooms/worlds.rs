@@ -10,15 +10,15 @@ use raftworks_view::command::Command;
 use raftworks_view::pace::Pace as Speed;
 use raftworks_view::words::{self};
 use raftworks_view::worlds::{
-    App, Fact, ORDER, Outcome, Row, WorldsView, draw, outcome, speed, view,
+    App, Fact, ORDER, Outcome, Row, WorldsView, cues, draw, outcome, speed, view,
 };
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::labs::{Notice, questions};
-use crate::browser::prefers_reduced_motion;
+use crate::browser::{prefers_reduced_motion, scroll_into_view};
 use crate::player::{Pace, Player};
-use crate::ui::words::headline;
+use crate::ui::words::{Words, headline};
 use crate::ui::{Ui, use_size, use_view};
 
 /// The room.
@@ -77,6 +77,16 @@ fn begin(player: &Player, app: App) {
 fn Worlds(ui: &Ui) -> Html {
     let (player, words) = (&ui.player, words::worlds());
     let known = use_memo((), |()| Known::default());
+    let outcome = player.with(|run, _| known.outcome(run));
+    use_effect_with((player.clone(), outcome), |(player, outcome)| {
+        player.set_cues(outcome.as_deref().map(cues).unwrap_or_default());
+        let player = player.clone();
+        move || player.set_cues(Vec::new())
+    });
+    // What a scenario says itself comes first.
+    let has_caption = use_view(player, Pace::Calm, (), |(), run, _| {
+        run.world().caption().is_some()
+    });
     let shown = use_view(player, Pace::Calm, known, |known, run, head| {
         let outcome = known.outcome(run)?;
         Some(view(&outcome, Time(head.time_us)))
@@ -103,14 +113,18 @@ fn Worlds(ui: &Ui) -> Html {
     let (choice, facts) = controls.map(|view| self::controls(ui, view)).unzip();
     html! {
         <>
-            <section class="words" aria-label={words::player().words}>
-                <div class="where">{ questions(ui, words.question) }{ choice }</div>
-                <div class="sentence" data-part="sentence" aria-live="polite">
-                    { headline(said) }
-                    <p class="more">{ more }</p>
-                </div>
-                <Notice ..ui.clone() />
-            </section>
+            if *has_caption {
+                <Words ui={ui.clone()} />
+            } else {
+                <section class="words" aria-label={words::player().words}>
+                    <div class="where">{ questions(ui, words.question) }{ choice }</div>
+                    <div class="sentence" data-part="sentence" aria-live="polite">
+                        { headline(said) }
+                        <p class="more">{ more }</p>
+                    </div>
+                    <Notice ..ui.clone() />
+                </section>
+            }
             { facts }
             <section class="picture"><Picture view={Rc::clone(&shown)} /></section>
         </>
@@ -123,7 +137,7 @@ fn controls(ui: &Ui, view: &WorldsView) -> (Html, Html) {
     let change_to = {
         let player = player.clone();
         Callback::from(move |app: App| {
-            player.leave_scenario();
+            player.leave_application();
             begin(&player, app);
         })
     };
@@ -153,12 +167,12 @@ fn controls(ui: &Ui, view: &WorldsView) -> (Html, Html) {
                     <button type="button" class={weight(view.is_told)} data-does="mend" onclick={mend}>{ words.mend }</button>
                 }
                 <button type="button" class={weight(view.is_over)} data-does="next-application" onclick={next}>{ view.next.1 }</button>
-                <a class="plain" href="worlds.html" target="_blank" rel="noopener">{ words::labs().how }</a>
             </div>
-            <details class="folded" data-part="ending">
+            <details class="folded" data-part="ending" ontoggle={|_| scroll_into_view("[data-part=ending]")}>
                 <summary>{ words.verdicts }</summary>
                 { table(&view.verdicts) }
                 { for view.conflicts.iter().map(|conflict| html! { <p class="quiet">{ conflict }</p> }) }
+                <a class="plain" href="worlds.html" target="_blank" rel="noopener">{ words::labs().how }</a>
             </details>
         </section>
     };
@@ -200,7 +214,7 @@ fn Picture(props: &PictureProps) -> Html {
         let place = place.clone();
         use_effect_with((Rc::clone(&props.view), size), move |(view, size)| {
             if let (Some(drawing), Some(view)) = (place.cast::<Element>(), &**view) {
-                drawing.set_inner_html(&draw(view, *size));
+                drawing.set_inner_html(&draw(view, *size).drawing);
             }
         });
     }

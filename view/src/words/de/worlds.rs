@@ -25,6 +25,7 @@ pub(in crate::words) const WORLDS: Worlds = Worlds {
     nobody: "–",
     soon: text("Gleich wird das Netz getrennt: {0} auf der einen Seite, {1} auf der anderen."),
     is_cut: "Das Netz ist getrennt.",
+    is_mended: "Das Netz geht wieder.",
     the_difference: "Mit Raft wartet, wer von der Mehrheit abgeschnitten ist. Ohne Raft antwortet jeder Server für sich, und später führen sie zusammen, was sie haben (CRDTs).",
     in_time: "Rechtzeitig repariert.",
     nothing_lost: "Niemand hat etwas getan, was die anderen nicht erlaubt hätten.",

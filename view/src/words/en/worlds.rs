@@ -25,6 +25,7 @@ pub(in crate::words) const WORLDS: Worlds = Worlds {
     nobody: "–",
     soon: text("Soon the network is cut: {0} on one side, {1} on the other."),
     is_cut: "The network is cut.",
+    is_mended: "The network works again.",
     the_difference: "With Raft, whoever is cut off from the majority waits. Without it, each server answers by itself, and they merge later what they have (CRDTs).",
     in_time: "Mended in time.",
     nothing_lost: "Nobody did anything that the others would not have allowed.",
