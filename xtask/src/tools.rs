@@ -15,7 +15,7 @@ const BINARYEN: &str = "132.0.0";
 const ESBUILD: &str = "0.25.0";
 const SPLITTER: &str = "0.2.4";
 const AXE: &str = "4.14.1";
-const MDBOOK: &str = "0.5.4";
+const MDBOOK: &str = "0.5.2";
 /// The target of the page.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 
