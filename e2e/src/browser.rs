@@ -136,7 +136,7 @@ impl<'a> Browser<'a> {
 
     /// Waits until the page is there.
     pub(crate) fn wait_ready(&self) -> Step {
-        self.wait("the page", "return !!document.querySelector('.refused') || typeof raftworks === 'object' && !!document.querySelector('.cluster [data-key^=server]')").map(drop)
+        self.wait("the page", "return !!document.querySelector('.refused') || typeof raftworks === 'object' && !!document.querySelector('.cluster [data-key^=server], .purse')").map(drop)
     }
 
     /// Waits until what was asked for is drawn. After a panic there are no frames to

@@ -52,6 +52,9 @@ impl View {
             "{HELP}return (async () => {{ {} }})()",
             self.script
         ))?;
+        browser.settle()?;
+        let is_there = "return !document.querySelector('.panel-body > p[role=status]') || window.raftworksGuard.isDown()";
+        browser.wait("the panel", is_there)?;
         browser.settle()
     }
 }
@@ -79,12 +82,12 @@ pub(crate) const VIEWS: &[View] = &[
     view(
         "bet",
         "index.html",
-        "await onTo('[data-part=invited]'); await press('[data-part=invited]'); await onTo('[data-bet]')",
+        "await onTo('[data-part=invited]'); await press('[data-part=invited]'); await onTo('[data-part=bet]')",
     ),
     view(
         "reveal",
         "index.html",
-        "await onTo('[data-part=invited]'); await press('[data-part=invited]'); await onTo('[data-bet]'); await press('[data-bet]'); await onTo('[data-part=outcome]')",
+        "await onTo('[data-part=invited]'); await press('[data-part=invited]'); await onTo('[data-part=bet]'); await press('[data-part=bet]'); await onTo('[data-part=outcome]')",
     ),
     view("explore", RUN, "await select('server-5')"),
     view("crashed", RUN, "await select('server-3')"),

@@ -188,9 +188,14 @@ fn sentence(outcome: &Outcome, stage: Stage) -> (&'static str, String) {
         .map(|it| it.wish.client.0)
         .collect();
     let sides = sides_of(outcome);
-    let is_once_each = app.gets.is_some() && askers == [1, 2];
-    let is_usual = sides.len() == 2 && (is_once_each || app.gets.is_none() && !askers.is_empty());
-    let shows_it = is_usual && without.rule_held != is_once_each;
+    let are_rivals = app.gets.is_some() && askers.starts_with(&[1, 2]);
+    let is_usual = sides.len() == 2 && (are_rivals || app.gets.is_none() && !askers.is_empty());
+    let shows_it = is_usual
+        && if are_rivals {
+            askers.len() == 2 && !without.rule_held
+        } else {
+            without.rule_held
+        };
     let (headline, more) = match stage {
         Stage::Before if is_usual => {
             return (

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::browser::{self, CHAPTER};
 use crate::player::{Pace, Player};
-use crate::ui::invitation::{is_bet_open, open_invitation};
+use crate::ui::invitation::{Invited, is_bet_open, open_invitation};
 use crate::ui::words::Words;
 use crate::ui::{Ui, use_view};
 
@@ -148,7 +148,7 @@ pub fn Learn(props: &LearnProps) -> Html {
                     if let Some(invitation) = asked.invitation.as_ref().filter(|it| it.servers.is_empty()) {
                         { pill(ui, &invitation.action) }
                     }
-                    <p class="do"><button type="button" class="plain" data-does="just-show-me" onclick={show}>{ words.just_show_me }</button></p>
+                    <p class="do"><Invited player={player.clone()} in_a_row=true /><button type="button" class="plain" data-does="just-show-me" onclick={show}>{ words.just_show_me }</button></p>
                 }
                 if asked.is_left {
                     <p class="more dare">{ words.you_took_over }</p>

@@ -12,7 +12,7 @@ use raftworks_view::words;
 use yew::prelude::*;
 
 use super::icons::{Icon, icon};
-use super::invitation::OnPicture;
+use super::invitation::Invited;
 use super::menu::{item, menu};
 use super::picture::{Looks, Picture};
 use super::{Ui, use_view};
@@ -83,7 +83,7 @@ pub fn Cluster(props: &ClusterProps) -> Html {
                 </div>
             }
             if page.room == Room::Learn && !page.is_lecture {
-                <OnPicture ..ui.clone() />
+                <Invited player={ui.player.clone()} />
             }
             { props.children.clone() }
         </Picture>

@@ -8,7 +8,7 @@ use raftworks_view::picture::Topic;
 use raftworks_view::words;
 use yew::prelude::*;
 
-use super::{Ui, use_view};
+use super::use_view;
 use crate::player::{Pace, Player};
 
 /// What the moment is about, and the servers that the reader is asked to do something to.
@@ -31,54 +31,60 @@ pub fn is_bet_open(player: &Player, world: &World) -> bool {
     caption.is_some_and(|it| it.bet.is_some() && player.bet(it.number).is_none())
 }
 
-/// What a chapter puts on the picture: bets beside the servers, or what is to be done to
-/// them.
+/// Properties of [`Invited`].
+#[derive(Properties, PartialEq)]
+pub struct InvitedProps {
+    /// The player.
+    pub player: Player,
+    /// In a row, and not beside the servers: a phone's picture has no room for several.
+    #[prop_or_default]
+    pub in_a_row: bool,
+}
+
+/// A button for each server that the reader can bet on, or is asked to do something to.
 #[component]
-pub fn OnPicture(ui: &Ui) -> Html {
-    let player = &ui.player;
+pub fn Invited(InvitedProps { player, in_a_row }: &InvitedProps) -> Html {
     let view = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
         let world = run.world();
-        let up = world.hosts().iter().filter(|host| host.is_up());
-        let up: Vec<ServerId> = up.map(raftworks_sim::Host::id).collect();
-        (
-            is_bet_open(player, world),
-            open_invitation(player, world),
-            up,
-        )
+        if is_bet_open(player, world) {
+            let up = world.hosts().iter().filter(|host| host.is_up());
+            return Some((None, up.map(raftworks_sim::Host::id).collect()));
+        }
+        open_invitation(player, world).map(|it| (Some(it.action), it.servers))
     });
-    let (bets, invitation, up) = &*view;
-    let words = words::player();
     {
         // New buttons look for their places.
         let player = player.clone();
         use_effect_with(Rc::clone(&view), move |_| player.redraw());
     }
-    if *bets {
-        let bet = |id: ServerId| {
-            let player = player.clone();
-            let onclick = Callback::from(move |_: MouseEvent| player.set_bet(id));
-            let label = words.bet_on.with([&id]);
-            // A phone has no room for more than the server's name.
-            html! {
-                <button type="button" key={id.0.to_string()} class="on pill is-line" data-at={id.0.to_string()} data-bet={id.0.to_string()} aria-label={label.clone()} {onclick}>
-                    <span class="bet">{ &label }</span><span class="whom">{ "S" }{ id.0 }</span></button>
-            }
-        };
-        return html! { <>{ for up.iter().map(|id| bet(*id)) }</> };
-    }
-    let Some(invitation) = invitation else {
+    let Some((action, servers)) = &*view else {
         return Html::default();
     };
-    let is_one = invitation.servers.len() == 1;
-    let act = |id: ServerId| {
-        let action = invitation.action.clone().aimed_at(id);
-        let (player, label) = (player.clone(), verb_of(&action));
-        let onclick = Callback::from(move |_: MouseEvent| {
-            player.act(action.clone());
-            player.play();
+    let is_one = action.is_some() && servers.len() == 1;
+    let button = |&id: &ServerId| {
+        let action = action.clone().map(|action| action.aimed_at(id));
+        let label = action
+            .as_ref()
+            .map_or_else(|| words::player().bet_on.with([&id]), verb_of);
+        let part = if action.is_some() { "invited" } else { "bet" };
+        let player = player.clone();
+        let onclick = Callback::from(move |_: MouseEvent| match &action {
+            Some(action) => {
+                player.act(action.clone());
+                player.play();
+            }
+            None => player.set_bet(id),
         });
+        if *in_a_row {
+            return html! { <button type="button" key={id.0} class="pill is-line" title={label} {onclick}>{ "S" }{ id.0 }</button> };
+        }
         let class = classes!("on", "pill", (!is_one).then_some("is-line"));
-        html! { <button type="button" key={id.0.to_string()} {class} data-at={id.0.to_string()} data-part="invited" {onclick}>{ label }</button> }
+        html! { <button type="button" key={id.0} {class} data-at={id.0.to_string()} data-part={part} {onclick}>{ label }</button> }
     };
-    html! { <>{ for invitation.servers.iter().map(|id| act(*id)) }</> }
+    let buttons: Html = servers.iter().map(button).collect();
+    match in_a_row {
+        true if is_one || servers.is_empty() => Html::default(),
+        true => html! { <span class="in-a-row">{ buttons }</span> },
+        false => buttons,
+    }
 }
