@@ -36,8 +36,9 @@ const LYING: Look = Look {
 /// Who looks, how many times slower their machine is, and what they do. A slow machine leaves out
 /// frames, and does other things instead.
 type Visit = (Look, u32, fn(&Browser<'_>, &Server) -> Step);
-const VISITS: [Visit; 12] = [
+const VISITS: [Visit; 13] = [
     (Look::DESKTOP, 1, in_a_hurry),
+    (Look::DESKTOP, 1, coming_back),
     (Look::DESKTOP, 1, over_a_line::<600>),
     (Look::DESKTOP, 1, over_a_line::<3000>),
     (Look::DESKTOP, SLOW, in_a_hurry),
@@ -85,6 +86,13 @@ fn in_a_hurry(browser: &Browser<'_>, server: &Server) -> Step {
     browser.press(&["Right"])?;
     browser.click(".cluster [data-key=server-3] .body")?;
     browser.click("[data-does=Crash]")
+}
+
+/// The same for somebody who has been here before: their chapter is known.
+fn coming_back(browser: &Browser<'_>, server: &Server) -> Step {
+    in_a_hurry(browser, server)?;
+    browser.go("about:blank")?;
+    in_a_hurry(browser, server)
 }
 
 /// The same where each file takes so many milliseconds: the program has to catch up with the film
