@@ -181,10 +181,14 @@ mod tests {
         let player = Player::new();
         player.open_text(text).unwrap();
         player.set_pace(pace);
-        player.play();
+        let until = player.with(|run, _| run.scenario().until.0);
         let mut stood: Vec<(String, f64)> = Vec::new();
         let mut now_ms = 0.0;
-        while player.head().time_us < 3_000_000 && now_ms < 400_000.0 {
+        while player.head().time_us < until && now_ms < 600_000.0 {
+            // Questions stop time.
+            if !player.head().playing {
+                player.play();
+            }
             now_ms += 16.0;
             player.frame(now_ms);
             let said = player.with(|run, _| {
@@ -197,6 +201,23 @@ mod tests {
             }
         }
         stood
+    }
+
+    #[test]
+    fn every_chapter_and_scenario_leaves_time_to_read() {
+        for file in raftworks_view::scenarios::LIST {
+            for pace in [Pace::Reading, Pace::Fixed(50.0)] {
+                let mut said = stood(file.text(), pace);
+                said.retain(|(text, _)| !text.is_empty());
+                assert!(said.pop().is_some(), "{} says nothing", file.key);
+                for (text, ms) in said {
+                    assert!(
+                        ms + 20.0 >= reading_ms(&text),
+                        "{pace:?}: {text} stood {ms} ms"
+                    );
+                }
+            }
+        }
     }
 
     #[test]
