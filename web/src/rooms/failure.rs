@@ -54,7 +54,12 @@ impl Known {
     fn update(&mut self, player: &Player, run: &Run, tell: fn(&Run) -> Option<Broken>) {
         let latest = run.latest();
         let failed = latest.violations().len();
-        let is_over = !latest.modified().is_empty() && latest.now() >= run.scenario().until;
+        let has_ended = || {
+            latest
+                .next_time()
+                .is_some_and(|next| next > run.scenario().until)
+        };
+        let is_over = !latest.modified().is_empty() && has_ended();
         let about = (player.generation(), failed, is_over, words::language());
         if self.about != Some(about) {
             self.about = Some(about);
