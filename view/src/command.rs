@@ -11,6 +11,7 @@ use raftworks_sim::{
 
 use crate::controls::{Effect, Input, Scope, controls};
 use crate::page::{Change, Dialog, Panel, Projection, Room};
+use crate::picture::film::Subject;
 use crate::words::{self, Named};
 use crate::{Selection, labs, scenarios, why};
 
@@ -41,7 +42,7 @@ pub enum Command {
     /// The next language.
     Language,
     /// Save the picture as a file.
-    Save(File),
+    Save(Subject, File),
     /// Write something, by a form.
     Write,
 }
@@ -200,8 +201,26 @@ pub fn always() -> Vec<Offer> {
             Command::Restart { fresh: true },
         ),
         page(&words.traces, "", Change::Open(Dialog::Traces)),
-        does(&words.save_svg, "", Command::Save(File::Svg)),
-        does(&words.save_png, "", Command::Save(File::Png)),
+        does(
+            &words.save_svg,
+            "",
+            Command::Save(Subject::Cluster, File::Svg),
+        ),
+        does(
+            &words.save_png,
+            "",
+            Command::Save(Subject::Cluster, File::Png),
+        ),
+        does(
+            &words.save_logs_svg,
+            "",
+            Command::Save(Subject::Logs, File::Svg),
+        ),
+        does(
+            &words.save_logs_png,
+            "",
+            Command::Save(Subject::Logs, File::Png),
+        ),
         does(&words.theme, "", Command::Theme),
         does(&words.language, "", Command::Language),
         page(&words.help, "?", Change::Open(Dialog::Help)),

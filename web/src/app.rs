@@ -15,6 +15,7 @@ use raftworks_view::gate::gate;
 use raftworks_view::labs::{Known, LabView};
 use raftworks_view::pace::{Pace, next_speed};
 use raftworks_view::page::{Change, Page, Panel, Projection, Room};
+use raftworks_view::picture::film::Subject;
 use raftworks_view::words;
 use yew::prelude::*;
 
@@ -164,7 +165,7 @@ fn perform(player: &Player, page: &Page, change: &UseReducerDispatcher<Shown>, c
         Command::Branch(id) => player.switch_branch(id),
         Command::Theme => browser::next_theme(),
         Command::Language => language::speak(player, words::language().next()),
-        Command::Save(file) => save(player, file),
+        Command::Save(subject, file) => save(player, subject, file),
         Command::Write => change.dispatch(Change::Controls(raftworks_view::Selection::Client(0))),
     }
 }
@@ -196,9 +197,9 @@ fn go(player: &Player, page: &Page, to: Move) {
 }
 
 /// Hands the picture of this moment to the reader as a file.
-fn save(player: &Player, file: File) {
+fn save(player: &Player, subject: Subject, file: File) {
     let saved = player.clone();
-    with_lazy(player, move |lazy| (lazy.save)(&saved, file));
+    with_lazy(player, move |lazy| (lazy.save)(&saved, subject, file));
 }
 
 /// Does something with what is fetched later, or tells that it cannot be fetched.

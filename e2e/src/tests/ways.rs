@@ -113,6 +113,7 @@ const WAYS: &[Way] = &[
     way("traces", &[MORE, "[data-does='Open or save a trace']"], &["/", ">open or save a trace"], "!!document.querySelector('dialog[open] [data-part=trace-text]')"),
     way("the picture as a file", &[MORE, "[data-does='Save the picture as SVG']"], &["/", ">svg"], "window.saved?.includes('raftworks.svg')"),
     way("the picture as pixels", &[MORE, "[data-does='Save the picture as PNG']"], &["/", ">png"], "window.saved?.includes('raftworks.png')"),
+    way("the logs as a file", &[FIND, ">logs as svg"], &["/", ">logs as svg"], "window.saved?.includes('raftworks.svg')"),
     way("a link to this moment", &["[data-does=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[FIND, ">share"]),
     // How it is drawn.
     way("the sequence", &["[data-projection=Sequence]"], &["v"], "!!document.querySelector('[data-part=diagram] canvas')").on_a_phone(&[FIND, ">sequence"]).moving(),

@@ -66,6 +66,8 @@ pub struct Commands {
     pub traces: Named,
     pub save_svg: Named,
     pub save_png: Named,
+    pub save_logs_svg: Named,
+    pub save_logs_png: Named,
     pub theme: Named,
     pub language: Named,
     pub help: Named,

@@ -16,14 +16,16 @@ use crate::player::Player;
 const SIZE: (f64, f64) = (1_200.0, 800.0);
 
 /// Saves it.
-pub(crate) fn save_picture(player: &Player, file: File) {
+pub(crate) fn save_picture(player: &Player, subject: Subject, file: File) {
     let svg = player.with(|run, head| {
         let now = Time(head.time_us);
-        if let Some(both) = worlds::outcome(run) {
+        if subject == Subject::Cluster
+            && let Some(both) = worlds::outcome(run)
+        {
             return worlds::draw(&worlds::view(&both, now), SIZE).to_svg(&run.scenario().title);
         }
         let cut = Cut {
-            subject: Subject::default(),
+            subject,
             room: Room {
                 width: SIZE.0,
                 height: SIZE.1,

@@ -14,6 +14,7 @@ use raftworks_view::command::{Command, File};
 use raftworks_view::inspector::{About, about};
 use raftworks_view::labs::{Asked, Known, LabView};
 use raftworks_view::page::{Change, Page, Room};
+use raftworks_view::picture::film::Subject;
 use raftworks_view::report::{Reporter, report};
 use raftworks_view::why::{AnswerView, questions};
 use raftworks_view::{Playhead, Selection, words};
@@ -65,7 +66,7 @@ pub(crate) struct Lazy {
     /// Does a job, and tells how it stands.
     pub(crate) work: fn(order: &str, tell: &Tell<'_>),
     /// Saves the picture.
-    pub(crate) save: fn(&Player, File),
+    pub(crate) save: fn(&Player, Subject, File),
 }
 
 /// Hears how a job stands.

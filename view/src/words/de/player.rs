@@ -202,6 +202,8 @@ pub(in crate::words) const COMMANDS: Commands = Commands {
     traces: named("Trace öffnen oder speichern", "Import Export etcd"),
     save_svg: named("Bild als SVG speichern", "Export Folie"),
     save_png: named("Bild als PNG speichern", "Export Folie"),
+    save_logs_svg: named("Logs als SVG speichern", "Export Folie"),
+    save_logs_png: named("Logs als PNG speichern", "Export Folie"),
     theme: named("Hell oder dunkel", "Farben Nacht"),
     language: named("English", "Englisch Sprache"),
     help: named("Tasten und Formen", "Hilfe Legende Kürzel"),

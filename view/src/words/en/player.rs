@@ -214,6 +214,8 @@ pub(in crate::words) const COMMANDS: Commands = Commands {
     traces: named("Open or save a trace", "import export etcd json"),
     save_svg: named("Save the picture as SVG", "export slide drawing"),
     save_png: named("Save the picture as PNG", "export slide image"),
+    save_logs_svg: named("Save the logs as SVG", "export slide"),
+    save_logs_png: named("Save the logs as PNG", "export slide"),
     theme: named("Light or dark", "theme colours night"),
     language: named("Deutsch", "German language"),
     help: named("Keys and shapes", "help legend shortcuts manual"),
