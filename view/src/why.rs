@@ -45,14 +45,7 @@ impl PartialEq for AnswerView {
 /// What can be asked about what is selected.
 pub fn questions(run: &Run, selection: Selection) -> Vec<Question> {
     match selection {
-        Selection::Server(id) => {
-            // Where little has happened to it, the cluster has something to ask.
-            let (mut own, mut general) = (about_server(run, id), about_cluster(run));
-            general.retain(|it| !own.contains(it));
-            general.truncate(2_usize.saturating_sub(own.len()));
-            own.append(&mut general);
-            own
-        }
+        Selection::Server(id) => about_server(run, id),
         Selection::Client(id) => about_client(run, ClientId(id)),
         Selection::Message(_) | Selection::Link(..) | Selection::Cluster | Selection::Nothing => {
             about_cluster(run)
