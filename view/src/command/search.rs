@@ -1,0 +1,135 @@
+//! The search behind `/`: everything that can be done now, and what of it fits some words.
+
+use raftworks_sim::scenario::parse_action;
+use raftworks_sim::{Action, Rule, Run, Setting, World};
+
+use super::{Command, Kind, Offer, always, verbs};
+use crate::controls::{Effect, Input, Scope, controls};
+use crate::page::Change;
+use crate::{Selection, labs, scenarios, why, words};
+
+/// Everything that can be found by a few letters at this moment.
+pub fn all(run: &Run, selection: Selection) -> Vec<Offer> {
+    let mut all = all_named(run, selection);
+    if words::language() != words::Language::English {
+        let english = words::in_english(|| all_named(run, selection));
+        for (offer, english) in all.iter_mut().zip(english) {
+            offer.english = [&english.name, " ", english.also].concat();
+        }
+    }
+    all
+}
+
+fn all_named(run: &Run, selection: Selection) -> Vec<Offer> {
+    let world = run.world();
+    let mut all: Vec<Offer> = verbs(world, selection);
+    all.retain(|offer| matches!(offer.command, Command::Act(_)));
+    for host in world.hosts() {
+        let its = verbs(world, Selection::Server(host.id())).into_iter();
+        all.extend(its.map(|offer| Offer {
+            name: words::to_server(&offer.name, host.id()),
+            key: "",
+            ..offer
+        }));
+    }
+    all.extend(always());
+    all.extend(of_cluster(run));
+    let is_new = |offer: &Offer| matches!(offer.command, Command::Page(Change::Lab(_)));
+    all.extend(labs::questions(world).into_iter().filter(is_new));
+    all.extend(Rule::all().into_iter().map(|rule| of_rule(world, rule)));
+    let questions = why::questions(run, selection).into_iter();
+    all.extend(questions.map(|question| Offer {
+        name: words::why().asked.with([&words::question(question)]),
+        also: "",
+        english: String::new(),
+        key: "",
+        kind: Kind::Show,
+        command: Command::Page(Change::Ask(Some(question))),
+    }));
+    // A chapter or a scenario is found by what goes wrong without its rule.
+    let shown =
+        |key| scenarios::chapter(key).map_or(scenarios::related_rule(key), scenarios::shown_rule);
+    all.extend(scenarios::LIST.iter().map(|file| Offer {
+        name: file.title().to_owned(),
+        also: shown(file.key).map_or("", |rule| words::rule_text(rule).also),
+        english: String::new(),
+        key: "",
+        kind: file.kind(),
+        command: Command::Scenario(file.key),
+    }));
+    all
+}
+
+/// What the controls of the whole cluster do at a click, such as partitions.
+fn of_cluster(run: &Run) -> Vec<Offer> {
+    let groups = controls(run, Selection::Cluster, Scope::default()).into_iter();
+    let all = groups.flat_map(|group| group.controls);
+    let buttons = all.filter_map(|control| match control.input {
+        Input::Button(Effect::Act(actions)) if control.enabled => Some(Offer {
+            name: control.label,
+            also: control.also,
+            english: String::new(),
+            key: "",
+            kind: Kind::Do,
+            command: Command::Act(actions),
+        }),
+        _ => None,
+    });
+    // Whatever is always there has a key.
+    let known = Command::Act(vec![Action::Heal]);
+    buttons.filter(|offer| offer.command != known).collect()
+}
+
+/// Takes a rule away, or puts it back. It is found by what goes wrong without it.
+fn of_rule(world: &World, rule: Rule) -> Offer {
+    let text = words::rule_text(rule);
+    let kept = world.settings().options.rules.keep(rule);
+    Offer {
+        name: text.sentence.to_owned(),
+        also: text.also,
+        english: String::new(),
+        key: "",
+        kind: Kind::BreakIt,
+        command: if kept {
+            Command::TakeAway(rule)
+        } else {
+            Command::Act(vec![Action::Switch(Setting::Rule(rule, true))])
+        },
+    }
+}
+
+/// The most that is shown of what was found.
+const MOST_FOUND: usize = 60;
+
+/// The commands that have all of these words in their name, or in what people would call
+/// them. What is an action of the scenario language can be done, too.
+pub fn found(offers: &[Offer], typed: &str) -> Vec<Offer> {
+    let wanted = words::small(typed.trim());
+    let fits = |offer: &Offer| {
+        let known = [&*offer.name, offer.also, &*offer.english].map(words::small);
+        let mut parts = wanted.split_whitespace();
+        parts.all(|word| known.iter().any(|text| text.contains(word)))
+    };
+    // There are many rules: they wait until something is typed.
+    let listed = |offer: &Offer| !wanted.is_empty() || offer.kind != Kind::BreakIt;
+    let fitting = offers.iter().filter(|offer| listed(offer) && fits(offer));
+    let mut found: Vec<Offer> = fitting.cloned().collect();
+    // Of each kind, names that begin with what was typed come first.
+    found.sort_by_key(|offer| {
+        let begins = words::small(&offer.name).starts_with(&wanted);
+        (offer.kind, !begins)
+    });
+    found.truncate(MOST_FOUND);
+    if let Ok(action) = parse_action(typed.trim()) {
+        let offer = Offer {
+            name: typed.trim().to_owned(),
+            also: "",
+            english: String::new(),
+            key: "",
+            kind: Kind::Do,
+            command: Command::Act(vec![action]),
+        };
+        found.insert(0, offer);
+    }
+    found
+}
