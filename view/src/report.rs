@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use raftworks_labs::report::{Aftermath, Report};
-use raftworks_sim::{Action, Run, RunAction};
+use raftworks_sim::{Action, EventKind, Run, RunAction};
 
 use crate::inspector::{About, Field};
 use crate::words::{event_sentence, situations, span};
@@ -55,16 +55,23 @@ pub fn report(reporter: &Reporter, run: &Run) -> Option<About> {
 fn watch(run: &Run, done: &[RunAction]) -> Option<Watched> {
     // Several at once are one.
     let last = done.last()?;
-    let first = done
-        .iter()
-        .rev()
-        .take_while(|it| it.time == last.time)
-        .filter(|it| it.action != Action::TakeOver)
-        .last()?;
-    let mut before = run.fork();
-    before.seek(first.number);
-    let aftermath = Aftermath::of(before.fork());
-    let said = before.step_forward().map(event_sentence)?.text;
+    let is_one = |it: &&RunAction| it.time == last.time && it.action != Action::TakeOver;
+    let told = done.iter().filter(is_one).filter_map(|it| {
+        let mut before = run.fork();
+        before.seek(it.number);
+        let aftermath = Aftermath::of(before.fork());
+        let event = before.step_forward()?;
+        let is_skipped = matches!(
+            event.kind,
+            EventKind::Acted {
+                skipped: Some(_),
+                ..
+            }
+        );
+        Some((is_skipped, event_sentence(event).text, aftermath))
+    });
+    // The first that changed something names them.
+    let (_, said, aftermath) = told.min_by_key(|(is_skipped, ..)| *is_skipped)?;
     // What that did to a server is known by now.
     let title = said.split(':').next().unwrap_or_default();
     Some(Watched {
@@ -148,5 +155,16 @@ mod tests {
         run.act(Time(3_000_000), parse_action("write x=1").unwrap());
         run.seek_time(Time(4_000_000));
         assert_eq!(report(&run), Some(told));
+    }
+
+    #[test]
+    fn what_changed_nothing_names_no_report() {
+        let mut run = run_of("servers 5\nheartbeat 50ms\n", 1_000_000);
+        for action in ["switch heartbeat 50ms", "crash leader"] {
+            run.act(Time(1_000_000), parse_action(action).unwrap());
+        }
+        run.seek_time(Time(3_000_000));
+        let told = report(&Reporter::default(), &run).unwrap();
+        assert!(told.title.starts_with("Crash of server "), "{}", told.title);
     }
 }
