@@ -33,6 +33,21 @@ fn ask(browser: &Browser<'_>, question: &str) -> Step {
     browser.click(&format!("[data-does='{question}']"))
 }
 
+/// Notes every place that the controls of a room have from now on, for [`controls_stayed`].
+fn watch_controls(browser: &Browser<'_>, room: &str) -> Step {
+    let watch = format!(
+        "window.places = new Set(); new MutationObserver(() => {{ const it = document.querySelector('.{room} > .lab'); if (it) places.add(it.offsetTop) }}).observe(document.body, {{ subtree: true, childList: true, characterData: true }})"
+    );
+    browser.run(&watch).map(drop)
+}
+
+/// Results arrive at any moment: they must not push another button under the reader's pointer.
+fn controls_stayed(browser: &Browser<'_>) -> Step {
+    let places = browser.run("return [...places]")?;
+    let is_one = places.as_array().is_some_and(|places| places.len() == 1);
+    check(&format!("the controls stood at {places}"), is_one)
+}
+
 fn plan(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("raftworks.pause(); raftworks.open('servers 5\\nmembers 1 2 3\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
@@ -105,6 +120,7 @@ fn how_fast(browser: &Browser<'_>, _: &Server) -> Step {
     let own = "servers 3\\nuntil 1s\\nlatency 5ms\\ndisk 1ms\\n";
     browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
     browser.click("[data-room=labs]")?;
+    watch_controls(browser, "speed")?;
     ask(browser, "How fast is it?")?;
     let said = |text: &str| {
         let said = format!(
@@ -125,6 +141,7 @@ fn how_fast(browser: &Browser<'_>, _: &Server) -> Step {
     give("latency 5ms,1ms")?;
     browser.click("[data-does=find-better]")?;
     said("% better")?;
+    controls_stayed(browser)?;
     browser.click("[data-does=use-them]")?;
     let used =
         "return location.hash.includes('room=explore') && location.hash.includes('latency+1ms')";
@@ -133,6 +150,7 @@ fn how_fast(browser: &Browser<'_>, _: &Server) -> Step {
 
 fn how_long(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-room=labs]")?;
+    watch_controls(browser, "elections")?;
     ask(browser, "How long without a leader?")?;
     // A thousand crashes of the paper's cluster, then of one in which chance hardly helps.
     let half = "const it = /within ([\\d.]+) (m?s)/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.where > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
@@ -157,6 +175,7 @@ fn how_long(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     let longer = "return document.querySelector('.sentence .more').innerText.endsWith('% longer than before.')";
     browser.wait("the difference", longer)?;
+    controls_stayed(browser)?;
     browser.click("[data-does=compare]")?;
     curves(3)?;
     browser.click("[data-menu=save-chart] summary")?;
@@ -174,6 +193,7 @@ fn which_timeouts(browser: &Browser<'_>, _: &Server) -> Step {
     let own = "servers 3\\nlatency 5ms\\nheartbeat 50ms\\nelection-timeout 80ms..120ms\\n";
     browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
     browser.click("[data-room=labs]")?;
+    watch_controls(browser, "timeouts")?;
     ask(browser, "Which timeouts?")?;
     let shortest = |least: u32| {
         let said = format!(
@@ -191,6 +211,7 @@ fn which_timeouts(browser: &Browser<'_>, _: &Server) -> Step {
     browser.wait("what was meant", wrong)?;
     give("80 ms")?;
     let shortest = shortest(300)?;
+    controls_stayed(browser)?;
     browser.click("[data-does=use-these]")?;
     let shortest = shortest.as_str().unwrap_or_default();
     done(browser, &format!("election-timeout {shortest}ms.."))
