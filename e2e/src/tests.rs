@@ -226,10 +226,16 @@ fn open<'a>(driver: &'a Driver, test: &Test) -> Step<Browser<'a>> {
 /// WebKit on Linux traps like this now and then in whatever program runs
 /// (<https://bugs.webkit.org/show_bug.cgi?id=259441>, and with Yew alone:
 /// <https://github.com/wasm-bindgen/wasm-bindgen/issues/3470>).
-const WEBKIT_TRAPS: &str = "RuntimeError: Out of bounds memory access";
+/// The second is also how a panic ends, and its cause is not known: in WebKitGTK 2.50, one of
+/// some 150 workers with the same deterministic job ended so. A panic still fails a test in the
+/// other browsers, and here if it comes again.
+const WEBKIT_TRAPS: [&str; 2] = [
+    "RuntimeError: Out of bounds memory access",
+    "RuntimeError: Unreachable code should not be executed",
+];
 
 /// What stands on the console is the page's fault, whatever else went wrong; except for
-/// one trap that is the browser's own.
+/// traps that may be the browser's own.
 fn perform(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
     let outcome = act(browser, server, test);
     let errors = match &outcome {
@@ -244,7 +250,7 @@ fn perform(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
         Ok(()) => says,
         Err(failure) => format!("{failure}; {says}"),
     };
-    let is_trap = |error: &String| error.contains(WEBKIT_TRAPS);
+    let is_trap = |error: &String| WEBKIT_TRAPS.iter().any(|trap| error.contains(trap));
     let trapped = browser.kind() == Kind::Webkit && errors.iter().all(is_trap);
     Err(if trapped {
         Failure::Driver(says)
