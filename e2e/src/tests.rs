@@ -226,7 +226,7 @@ fn open<'a>(driver: &'a Driver, test: &Test) -> Step<Browser<'a>> {
 /// WebKit on Linux traps like this now and then in whatever program runs
 /// (<https://bugs.webkit.org/show_bug.cgi?id=259441>, and with Yew alone:
 /// <https://github.com/wasm-bindgen/wasm-bindgen/issues/3470>).
-/// The second is also how a panic ends, and its cause is not known: in WebKitGTK 2.50, one of
+/// The second is also how a panic ends, and its cause is not known: in WebKit 2.50, one of
 /// some 150 workers with the same deterministic job ended so. A panic still fails a test in the
 /// other browsers, and here if it comes again.
 const WEBKIT_TRAPS: [&str; 2] = [
