@@ -159,6 +159,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.send_after(after, leader, body);
     }
 
+    #[inline(always)]
     pub(crate) fn heard_from_leader(&mut self, leader: ServerId) {
         if self.leader() != Some(leader) {
             let term = self.hard_state.term;

@@ -93,6 +93,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// The same, as far as the application wants it: it has that now.
+    #[inline]
     pub(crate) fn hand_out(&mut self) -> Option<Output<C>> {
         if self.restoring.is_some() {
             return self.hand_out_snapshot();

@@ -199,6 +199,10 @@ impl Members {
     }
 
     fn reached(&self, value: &impl Fn(ServerId) -> u64) -> u64 {
+        if let (&[a, b, c], 2) = (&self.voters[..], self.quorums.commit) {
+            let (a, b) = (value(a), value(b));
+            return value(c).max(a.min(b)).min(a.max(b)); // The middle one.
+        }
         // The highest values so far, as many as a quorum has voters.
         let mut highest = [0_u64; FEW];
         if let Some(highest) = highest.get_mut(..self.quorums.commit) {
@@ -391,7 +395,13 @@ impl Configuration {
 
     /// All who receive the log, in ascending order, each once.
     pub fn all(&self) -> Vec<ServerId> {
-        let mut all: Vec<ServerId> = Vec::new();
+        let mut all = Vec::new();
+        self.add_all_to(&mut all);
+        all
+    }
+
+    /// Adds them to a list that is in ascending order, and stays so.
+    pub(crate) fn add_all_to(&self, all: &mut Vec<ServerId>) {
         for members in self.sets() {
             for &id in members.voters.iter().chain(&members.learners) {
                 if let Err(place) = all.binary_search(&id) {
@@ -399,7 +409,6 @@ impl Configuration {
                 }
             }
         }
-        all
     }
 
     /// How many votes a candidate needs that has these, theirs included: the
@@ -439,10 +448,10 @@ impl Configuration {
         Index(self.quorum_value(|id| reached(id).0))
     }
 
-    /// The size of the smallest commit quorum, or less.
+    /// Fewer servers than these commit nothing. While joint, it may take more.
     pub(crate) fn fewest_to_commit(&self) -> usize {
-        let sizes = self.sets().map(|members| members.quorums.commit);
-        sizes.min().unwrap_or(0)
+        let members = self.members.as_ref();
+        members.map_or(0, |members| members.quorums.commit)
     }
 
     /// The same members, of whom one less than a quorum is enough to commit.
@@ -457,8 +466,9 @@ impl Configuration {
 
     /// The highest value that a commit quorum has reached.
     pub(crate) fn quorum_value(&self, value: impl Fn(ServerId) -> u64) -> u64 {
-        let values = self.sets().map(|members| members.reached(&value));
-        values.min().unwrap_or(0)
+        let reached = |members: &Members| members.reached(&value);
+        let new = self.members.as_ref().map_or(0, reached);
+        (self.outgoing.as_ref()).map_or(new, |old| new.min(reached(old)))
     }
 
     /// The voters without whom no commit quorum has what `has` asks for: as

@@ -7,9 +7,9 @@ use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 
 use crate::entry::Command;
-use crate::message::Message;
+use crate::message::Body;
 use crate::note::Observer;
-use crate::output::{HardState, LogWrite, Write, WriteError};
+use crate::output::{HardState, LogWrite, Output, Write, WriteError};
 use crate::role::RoleState;
 use crate::server::Server;
 use crate::snapshot::SnapshotWrite;
@@ -210,8 +210,12 @@ impl Durability {
 
     /// Marks a write as done and moves the durable state forward.
     pub(crate) fn complete(&mut self, id: WriteId) -> Result<(), WriteError> {
-        let place = self.place_of(id)?;
-        if let Some(pending) = place.and_then(|place| self.pending.get_mut(place)) {
+        // Mostly it is the oldest.
+        if id == self.durable.next()
+            && let Some(oldest) = self.pending.pop_front()
+        {
+            self.count(oldest);
+        } else if let Some(pending) = self.place_of(id)?.and_then(|at| self.pending.get_mut(at)) {
             pending.done = true;
         }
         self.move_forward();
@@ -230,11 +234,15 @@ impl Durability {
     }
 
     fn move_forward(&mut self) {
-        while let Some(first) = self.pending.front().filter(|pending| pending.done) {
-            self.stable = self.stable.max(first.log).max(first.installs);
-            self.durable = self.durable.next();
+        while let Some(&oldest) = self.pending.front().filter(|pending| pending.done) {
             self.pending.pop_front();
+            self.count(oldest);
         }
+    }
+
+    fn count(&mut self, oldest: Pending) {
+        self.stable = self.stable.max(oldest.log).max(oldest.installs);
+        self.durable = self.durable.next();
     }
 
     /// Since when the oldest write has been under way, if one is.
@@ -312,17 +320,22 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// The first message that waits for no write.
-    pub(crate) fn next_message(&mut self) -> Option<Message<C>> {
+    /// Where in the outbox the first message is that waits for no write.
+    pub(crate) fn ready_message(&self) -> Option<usize> {
         let durable = self.durability.durable();
-        let is_ready = |(after, _): &(WriteId, Message<C>)| *after <= durable;
-        let next = if is_ready(self.outbox.front()?) {
-            self.outbox.pop_front()
-        } else {
-            let place = self.outbox.iter().position(is_ready)?;
-            self.outbox.remove(place)
-        };
-        next.map(|(_, message)| message)
+        if self.outbox.front()?.0 <= durable {
+            return Some(0);
+        }
+        self.outbox.iter().position(|(after, _)| *after <= durable)
+    }
+
+    pub(crate) fn take_message(&mut self, place: usize) -> Option<Output<C>> {
+        // The usual case, in which the message is moved only once.
+        if place == 0 && !matches!(self.outbox.front()?.1.body, Body::InstallSnapshot { .. }) {
+            return Some(Output::Send(self.outbox.pop_front()?.1));
+        }
+        let (_, message) = self.outbox.remove(place)?;
+        Some(self.output_of(message))
     }
 }
 

@@ -109,6 +109,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    #[inline(never)]
     pub(crate) fn on_pre_vote_reply(&mut self, voter: ServerId, term: Term, granted: bool) {
         let asked = self.hard_state.term.checked_next() == Some(term);
         if matches!(self.role, RoleState::PreCandidate { .. }) && asked {
@@ -275,6 +276,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Says no to a candidate without having looked at its request.
+    #[inline(never)]
     pub(crate) fn refuse_protected(&mut self, message: &Message<C>, reason: VoteRefusal) {
         let candidate = message.from;
         match message.body {
@@ -285,6 +287,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    #[inline(never)]
     pub(crate) fn on_request_pre_vote(
         &mut self,
         candidate: ServerId,

@@ -67,27 +67,26 @@ impl Configurations {
     }
 
     /// Whether any of those has witnesses.
+    #[inline]
     pub(crate) fn has_witnesses(&self, commit: Index) -> bool {
-        self.governing(commit)
-            .any(|configuration| configuration.has_witnesses())
+        let never = self.entries.is_empty() && !self.base.1.has_witnesses();
+        !never && self.look_for_witnesses(commit)
+    }
+
+    #[inline(never)]
+    fn look_for_witnesses(&self, commit: Index) -> bool {
+        self.governing(commit).any(|it| it.has_witnesses())
     }
 
     /// Everybody but this one who takes part in those, in ascending order. To whom nobody
     /// listens, nobody speaks.
     pub(crate) fn others(&self, commit: Index, me: ServerId) -> Vec<ServerId> {
         let latest = &self.latest().1;
-        let mut others: Vec<ServerId> = Vec::new();
-        for id in self
-            .governing(commit)
-            .flat_map(|configuration| configuration.all())
-        {
-            if let Err(place) = others.binary_search(&id)
-                && id != me
-                && !latest.locks_out(id)
-            {
-                others.insert(place, id);
-            }
+        let mut others = Vec::new();
+        for configuration in self.governing(commit) {
+            configuration.add_all_to(&mut others);
         }
+        others.retain(|&id| id != me && !latest.locks_out(id));
         others
     }
 
@@ -408,6 +407,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     /// The commitIndex moved, or a transfer ended: a configuration may be
     /// certain now, and what waited for that happens.
+    #[inline(always)]
     pub(crate) fn configuration_settled(&mut self) {
         let (index, latest) = self.configurations.latest();
         let done = *index <= self.settled && !latest.is_joint() && !self.may_stop_leading(latest);

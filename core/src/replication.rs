@@ -342,6 +342,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    #[inline(never)]
     pub(crate) fn on_rejected(
         &mut self,
         from: ServerId,
@@ -457,8 +458,13 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     fn count_as_committed(&mut self, index: Index) {
-        let committed = self.log.range(self.commit.next(), index);
-        let bytes = committed.fold(0_u64, |sum, entry| sum.saturating_add(entry.size_bytes()));
+        // Where nothing is left, nothing needs to be counted.
+        let bytes = if index == self.log.last().index {
+            u64::MAX
+        } else {
+            let committed = self.log.range(self.commit.next(), index);
+            committed.fold(0_u64, |sum, entry| sum.saturating_add(entry.size_bytes()))
+        };
         if let RoleState::Leader(leader) = &mut self.role {
             leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes);
         }

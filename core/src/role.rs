@@ -22,6 +22,8 @@ pub enum Role {
 
 /// The role with its own memory, which a change of role throws away.
 #[derive(Clone, Debug)]
+// A plain tag: one that is hidden in the fields takes longer to read, and it is read all the time.
+#[repr(u8)]
 pub(crate) enum RoleState {
     Follower { leader: Option<ServerId> },
     PreCandidate { votes: Vec<Vote> },

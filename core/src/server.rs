@@ -216,6 +216,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// A message arrived. On an error the server is as it was.
+    #[inline]
     pub fn receive(&mut self, now: Time, message: Message<C>) -> Result<(), ReceiveError> {
         if message.to != self.config.id {
             return Err(ReceiveError::NotForMe { to: message.to });
@@ -240,6 +241,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(())
     }
 
+    /// The handlers of rare messages are never inlined, so that the usual way stays short.
     fn handle(&mut self, message: Message<C>) {
         let (from, term) = (message.from, message.term);
         match message.body {
@@ -357,8 +359,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         if self.replication_due {
             self.replicate();
         }
-        if let Some(message) = self.next_message() {
-            return Some(self.output_of(message));
+        // Outputs are large: each is made where it is returned, and not passed along.
+        if let Some(place) = self.ready_message() {
+            return self.take_message(place);
+        }
+        if self.reads.is_empty() && self.refused_reads.is_empty() {
+            return self.hand_out();
         }
         self.hand_out().or_else(|| self.next_read())
     }

@@ -160,6 +160,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     /// Sends a part, and begins with the first.
+    #[inline(never)]
     pub(crate) fn send_snapshot(&mut self, follower: &mut Progress, round: Round, busy: u32) {
         if follower.mode() != Mode::Snapshot {
             let Some(snapshot) = self.snapshot.clone() else {
@@ -207,6 +208,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         })
     }
 
+    #[inline(never)]
     pub(crate) fn on_snapshot_reply(
         &mut self,
         from: ServerId,
@@ -238,6 +240,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 /// The follower's side.
 impl<C: Command, O: Observer> Server<C, O> {
     /// Refuses a part that no correct leader sends.
+    #[inline(never)]
     pub(crate) fn check_part(
         &self,
         term: Term,
@@ -267,6 +270,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    #[inline(never)]
     pub(crate) fn on_install_snapshot(
         &mut self,
         leader: ServerId,

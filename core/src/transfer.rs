@@ -105,6 +105,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
+    #[inline(never)]
     pub(crate) fn on_timeout_now(&mut self, from: ServerId) {
         if self.leader() == Some(from) && self.may_campaign && !self.is_leader() {
             self.start_election(ElectionReason::Transfer { from });
