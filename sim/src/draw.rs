@@ -64,7 +64,7 @@ impl Draw {
     }
 
     /// A time from a span, with the curve that was needed last.
-    #[inline]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn span(
         self,
         purpose: Purpose,

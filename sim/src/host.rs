@@ -220,6 +220,7 @@ impl Host {
 
     /// When, in virtual time, its server's deadline is, if its clock goes on as it
     /// does.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn deadline(&self) -> Option<Time> {
         let at = self.server.deadline()?;
         Some(self.clock.when(at)?.after_us(self.slow_us))

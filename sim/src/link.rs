@@ -184,7 +184,7 @@ impl Link {
     }
 
     /// What becomes of a message that leaves now.
-    #[inline]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn travel(&mut self, draw: Draw, key: [u64; 4], now: Time, bytes: u64) -> Travel {
         if !self.plain {
             return self.special_travel(draw, key, now, bytes);

@@ -101,6 +101,7 @@ pub(crate) fn key_of(id: MessageId) -> u64 {
 
 impl Queue {
     /// Puts a flight in; it ends at its `ends_at`.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn launch(&mut self, mut flight: Flight) -> u32 {
         self.tickets += 1;
         flight.ticket = self.tickets;
@@ -134,7 +135,7 @@ impl Queue {
     }
 
     /// Takes a flight out.
-    #[inline]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn remove(&mut self, slot: u32) -> Option<Flight> {
         let flight = self.slots[slot as usize].take();
         if flight.is_some() {
@@ -185,6 +186,7 @@ impl Queue {
         used.map(|(_, slot)| slot).collect()
     }
 
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn push(&mut self, slot: u32, flight: &Flight) {
         self.heap.push(Reverse(Entry::new(slot, flight)));
     }

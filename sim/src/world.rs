@@ -2,7 +2,7 @@
 //! happen. It takes one atomic step at a time and never knows that it is watched.
 //!
 //! This file owns the state and the choice of the next event (by the times in `agenda`). What
-//! happens inside a server is in `drive`, what clients do in `ask`, what servers do for them in
+//! happens inside a server is in `drive`, what becomes of messages in `network`, what clients do in `requests`, what servers do for them in
 //! `serve`, what was found out in `found`, what readers and scenarios do in `act` and `admin`, what a scenario says and asks for in `script`, how faults end in `settle`, whom
 //! actions mean in `select`, what an attacker does and what stops it in `attacker`, how servers agree on keys in `handshake`, and what of an event goes into the digest in `fingerprint`.
 
@@ -18,6 +18,7 @@ mod found;
 mod handshake;
 mod hindrance;
 mod link_faults;
+mod network;
 mod requests;
 mod script;
 mod select;
@@ -362,6 +363,7 @@ impl World {
     }
 
     /// Does it. Says whether it made an event.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn perform(&mut self, next: Next) -> bool {
         if let Next::Flight(slot) = next
             && self.waits_at_a_door(slot)
@@ -380,6 +382,7 @@ impl World {
     }
 
     /// Renews what this may have changed of what is due.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn renew_agenda(&mut self, done: Next) {
         let end = match done {
             Next::Script => return self.agenda.renew(&self.hosts, &self.clients),
@@ -415,6 +418,7 @@ impl World {
         self.checks.begin_event(self.events, self.now);
     }
 
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn end_event(&mut self) {
         self.events += 1;
         self.events_at_this_instant += 1;
