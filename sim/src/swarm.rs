@@ -100,8 +100,9 @@ pub fn scenario(seed: u64, profile: &Profile) -> Scenario {
         let steps = danger::steps(dice, profile, &cluster);
         (danger::lasts_us(profile), Vec::new(), steps)
     } else if outage::is_drawn(dice, &cluster) {
-        let steps = outage::draw(dice, profile.chaos_us, &mut cluster);
-        (profile.chaos_us, Vec::new(), steps)
+        let chaos_us = profile.chaos_us.min(outage::CHAOS_US);
+        let steps = outage::draw(dice, chaos_us, &mut cluster);
+        (chaos_us, Vec::new(), steps)
     } else {
         cluster::make_uneven(dice, &mut cluster);
         // Its clients write; what a reader would write besides is for futures.

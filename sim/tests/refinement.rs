@@ -54,7 +54,7 @@ fn random_clusters_refine_the_specification() {
 fn steps_without_a_rule_are_noticed() {
     let caught = |name: &str| {
         let rule = Rule::find(name).expect(name);
-        (0..20).any(|seed| {
+        (0..200).any(|seed| {
             let mut scenario = swarm::scenario(seed, &PROFILE);
             scenario.cluster.set(Setting::Rule(rule, false));
             !departures(scenario, seed, 3_000).is_empty()

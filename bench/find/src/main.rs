@@ -34,12 +34,15 @@ const USUAL: Budget = Budget {
     states: 700_000,
 };
 
-const USAGE: &str = "usage: find [--starts N] [--runs N] [--seconds N] [--states N] [--rule NAME]";
+const USAGE: &str =
+    "usage: find [--starts N] [--runs N] [--seconds N] [--states N] [--rule NAME] [--only swarm]";
 
 /// What was asked for.
 struct Wish {
     budget: Budget,
     rules: Vec<Rule>,
+    /// For comparing two versions of the swarm, the other searches are a waste of time.
+    only_swarm: bool,
 }
 
 impl Wish {
@@ -47,6 +50,7 @@ impl Wish {
         let mut wish = Wish {
             budget: USUAL,
             rules: Rule::all(),
+            only_swarm: false,
         };
         while let Some(word) = words.next() {
             let value = words.next()?;
@@ -57,6 +61,7 @@ impl Wish {
                 "--seconds" => budget.seconds = value.parse().ok()?,
                 "--states" => budget.states = value.parse().ok().filter(|&n| n > 0)?,
                 "--rule" => wish.rules = vec![Rule::find(&value)?],
+                "--only" if value == "swarm" => wish.only_swarm = true,
                 _ => return None,
             }
         }
@@ -111,7 +116,10 @@ fn main() -> ExitCode {
         eprintln!("{found} does not hold in the model although no rule is missing");
         return ExitCode::FAILURE;
     }
-    let searches = searches();
+    let mut searches = Vec::from(searches());
+    if wish.only_swarm {
+        searches.truncate(1);
+    }
     score::print_head(&searches, budget);
     let mut summary = Summary::default();
     for &rule in &wish.rules {

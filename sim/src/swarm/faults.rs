@@ -78,7 +78,7 @@ pub(super) fn draw(
     cluster: &ClusterSettings,
 ) -> Vec<(u64, Action)> {
     let weights = weights(dice, possible);
-    let period_us = dice.one(For::Period, 0, &[150_000, 300_000, 700_000, 2_000_000]);
+    let period_us = dice.one(For::Period, 0, &[80_000, 150_000, 300_000, 1_000_000]);
     let lasts_us = dice.one(For::Period, 1, &[50_000, 300_000, 1_000_000, 4_000_000]);
     let mut steps = Vec::new();
     let mut time_us = 0;
@@ -158,6 +158,10 @@ impl One<'_> {
         match kind {
             Kind::Crash => (Action::Crash(who), Some(Action::Restart(Selector::Down))),
             Kind::Pause => (Action::Pause(who), Some(Action::Resume(Selector::All))),
+            // Under PreVote, a timeout alone hardly ever ends a term.
+            Kind::TimeOut if self.dice.percent(For::Detail, self.count, 70) => {
+                (Action::Campaign(who), None)
+            }
             Kind::TimeOut => (Action::TimeOut(who), None),
             Kind::Cut => {
                 let (from, to) = (who, self.somebody(For::Whom));
@@ -198,6 +202,9 @@ impl One<'_> {
         match kind {
             Kind::Power => Some(self.power_cut()),
             Kind::Wave => Some(self.wave()),
+            Kind::Member if self.dice.percent(For::Moment, self.count, 30) => {
+                Some(self.hasty_changes())
+            }
             _ => None,
         }
     }
@@ -214,6 +221,21 @@ impl One<'_> {
             (fails_us, Action::Crash(self.site())),
             (fails_us + lasts_us, Action::Restart(Selector::Down)),
         ]
+    }
+
+    /// An operator does not wait: the next change is asked for while one is on its way, or as
+    /// soon as another server may have taken over.
+    fn hasty_changes(&self) -> Vec<(u64, Action)> {
+        let gap_us = self.number(For::Moment, 1, 2 * self.cluster.link.latency.max_us.max(1));
+        let change = |nth: u64| {
+            let count = self.count + (nth << 32);
+            let change = One { count, ..*self }.member_change();
+            (nth * gap_us, Action::Change { change, by: None })
+        };
+        let to = Selector::Follower;
+        let handover = (gap_us, Action::Transfer { to, by: None });
+        let hands_over = transfers(self.dice).then_some(handover);
+        (0..4).map(change).chain(hands_over).collect()
     }
 
     fn wave(&self) -> Vec<(u64, Action)> {

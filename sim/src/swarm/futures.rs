@@ -288,6 +288,13 @@ mod tests {
     }
 
     #[test]
+    fn a_network_without_latency_has_futures_too() {
+        let mut futures = futures(&run("servers 3\nlatency 0ms\n"), None);
+        assert_eq!(futures.go_on(50_000), None);
+        assert!(futures.tried() > 20, "{}", futures.tried());
+    }
+
+    #[test]
     fn without_troubles_a_future_is_what_happens_anyway() {
         let run = run("servers 3\nclient pause 20ms\nat 2s crash leader\n");
         let mut futures = Futures::new(&run, Time(1_000_000), SPAN_US, Vec::new(), None);

@@ -8,6 +8,8 @@ use crate::action::{Action, Selector};
 use crate::link::LinkSettings;
 use crate::settings::{ClusterSettings, Span};
 
+/// How long outages follow each other, at most.
+pub(super) const CHAOS_US: u64 = 4_000_000;
 /// From one outage to the next.
 const PERIOD_US: u64 = 400_000;
 /// The longest that a disk writes.
