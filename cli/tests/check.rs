@@ -1,8 +1,8 @@
 //! `raftworks check`, `fmt`, `completions` and `man` as a user meets them.
 
-mod common;
-
-use common::{file, json, place, raftworks, raftworks_with, scenario, scenarios, stderr, stdout};
+use crate::common::{
+    file, json, place, raftworks, raftworks_with, scenario, scenarios, stderr, stdout,
+};
 
 #[test]
 fn every_scenario_of_the_project_can_be_read() {

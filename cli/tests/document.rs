@@ -1,12 +1,10 @@
 //! The examples of the documents print what is shown there, and that of the command line
 //! knows every command and option.
 
-mod common;
-
 use std::path::Path;
 use std::process::Command;
 
-use common::{raftworks, stdout};
+use crate::common::{raftworks, stdout};
 
 const DOCUMENT: &str = include_str!("../../docs/command-line.md");
 
@@ -141,7 +139,7 @@ fn holds(Example { command, shown }: &Example, root: &Path) {
         .output()
         .expect("the command runs");
     let mut printed = stdout(&output);
-    printed.push_str(&common::stderr(&output));
+    printed.push_str(&crate::common::stderr(&output));
     let lines: Vec<&str> = printed.lines().collect();
     assert!(
         matches(shown, &lines),

@@ -1,11 +1,9 @@
 //! `raftworks explore`, `merge` and `shrink` as a user, and a machine among many,
 //! meet them.
 
-mod common;
-
 use std::fs;
 
-use common::{file, json, json_lines, place, raftworks, scenario, stderr, stdout};
+use crate::common::{file, json, json_lines, place, raftworks, scenario, stderr, stdout};
 use serde_json::Value;
 
 /// Many seeds of a swarm whose servers vote twice: some of them go wrong.

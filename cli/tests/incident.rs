@@ -1,8 +1,6 @@
 //! An incident is searched for, and explained.
 
-mod common;
-
-use common::{raftworks, stdout};
+use crate::common::{raftworks, stdout};
 
 fn reported(name: &str) -> String {
     format!(

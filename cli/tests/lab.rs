@@ -1,8 +1,6 @@
 //! `raftworks lab` as a user meets it.
 
-mod common;
-
-use common::{json, raftworks, stderr, stdout};
+use crate::common::{json, raftworks, stderr, stdout};
 use raftworks_sim::PROTECTIONS;
 use raftworks_view::threats::THREATS;
 
@@ -58,7 +56,7 @@ fn the_papers_figure_comes_out() {
 
 #[test]
 fn a_scenario_says_how_long_it_is_without_a_leader() {
-    let file = common::scenario("leader-crash");
+    let file = crate::common::scenario("leader-crash");
     let answer = json(&["lab", "bench", &file, "--seeds", "0..20", "--json"]);
     assert_eq!(answer["values"], 20);
     assert!(answer["p50"].as_f64() < answer["p99"].as_f64());
@@ -68,7 +66,7 @@ fn a_scenario_says_how_long_it_is_without_a_leader() {
 
 #[test]
 fn settings_are_compared_under_the_same_seeds() {
-    let file = common::scenario("leader-crash");
+    let file = crate::common::scenario("leader-crash");
     let (fast, same) = ("election-timeout 50ms..100ms; heartbeat 20ms", "seed 5");
     let arguments = [
         "lab", "bench", &file, "--seeds", "0..100", "--with", fast, "--with", same,
@@ -86,7 +84,7 @@ fn settings_are_compared_under_the_same_seeds() {
 
 #[test]
 fn wrong_experiments_are_refused_before_they_start() {
-    let file = common::scenario("leader-crash");
+    let file = crate::common::scenario("leader-crash");
     for (arguments, reason) in [
         (["--with", "latncy 5ms"].as_slice(), "did you mean"),
         (&["--sweep", "latency 5ms"], "one word is a list"),
@@ -136,7 +134,7 @@ fn folder(name: &str) -> std::path::PathBuf {
 
 #[test]
 fn dials_become_charts() {
-    let (file, folder) = (common::scenario("leader-crash"), folder("charts"));
+    let (file, folder) = (crate::common::scenario("leader-crash"), folder("charts"));
     let bench = |more: &[&str], name: &str| {
         let path = folder.join(name);
         let first = [
@@ -166,7 +164,7 @@ fn dials_become_charts() {
 
 #[test]
 fn machines_share_the_runs() {
-    let (file, folder) = (common::scenario("leader-crash"), folder("shared"));
+    let (file, folder) = (crate::common::scenario("leader-crash"), folder("shared"));
     let path = |name: &str| folder.join(name).to_str().unwrap().to_owned();
     let bench = |seeds: &str, keep: &str| {
         let answer = json(&[
@@ -203,7 +201,7 @@ fn machines_share_the_runs() {
 
 #[test]
 fn better_settings_are_found() {
-    let file = common::scenario("leader-crash");
+    let file = crate::common::scenario("leader-crash");
     let dials = [
         "--try",
         "election-timeout 150ms..300ms,100ms..200ms",
@@ -351,7 +349,7 @@ fn quorums_that_need_not_meet_are_named() {
         let answer: serde_json::Value = serde_json::from_str(&stdout(&output)).unwrap();
         assert_eq!(answer["disjoint_quorums"], serde_json::json!(quorums));
         assert_eq!(answer["rule"], rule);
-        assert!(std::path::Path::new(&common::scenario(&format!("rules/{rule}"))).exists());
+        assert!(std::path::Path::new(&crate::common::scenario(&format!("rules/{rule}"))).exists());
     }
 }
 
@@ -382,9 +380,9 @@ fn the_same_requests_go_to_two_worlds() {
 
 #[test]
 fn two_worlds_are_printed_shared_and_run_again() {
-    let cluster = common::file("seven.raft", b"servers 7\n");
+    let cluster = crate::common::file("seven.raft", b"servers 7\n");
     let ask = |how| ["lab", "worlds", "cart", "--cluster", &cluster, how];
-    let file = common::file("cart.raft", &raftworks(&ask("--print")).stdout);
+    let file = crate::common::file("cart.raft", &raftworks(&ask("--print")).stdout);
     let link = stdout(&raftworks(&["link", &file]));
     let again = json(&["run", "--link", &link, "--json"]);
     assert_eq!(again["worlds"], json(&ask("--json")));
@@ -395,7 +393,7 @@ fn two_worlds_are_printed_shared_and_run_again() {
 #[test]
 fn two_worlds_take_a_cluster_that_is_asked_for_something() {
     let own = |name: &str, text: &str| {
-        let file = common::file(name, text.as_bytes());
+        let file = crate::common::file(name, text.as_bytes());
         raftworks(&["lab", "worlds", "likes", "--scenario", &file])
     };
     let asked = own(
@@ -444,7 +442,7 @@ fn attacks_end_as_they_must_on_the_command_line() {
 #[test]
 fn attacks_are_tried_on_a_cluster_of_ones_own() {
     let try_on = |text: &str, more: &[&str]| {
-        let cluster = common::file("attacked.raft", text.as_bytes());
+        let cluster = crate::common::file("attacked.raft", text.as_bytes());
         raftworks(&[&["lab", "threats", "--cluster", &cluster], more].concat())
     };
     let three = "servers 3\nuntil 2s\n";

@@ -1,8 +1,6 @@
 //! Share links on the command line.
 
-mod common;
-
-use common::{raftworks, scenario, stderr, stdout};
+use crate::common::{raftworks, scenario, stderr, stdout};
 
 /// What a reader of the page did there: server 2 crashed at 600 ms.
 fn shared(digest: &str) -> String {

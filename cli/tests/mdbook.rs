@@ -1,8 +1,6 @@
 //! `raftworks mdbook` as mdBook calls it.
 
-mod common;
-
-use common::{raftworks, raftworks_with, stderr, stdout};
+use crate::common::{raftworks, raftworks_with, stderr, stdout};
 use serde_json::{Value, json};
 
 const SCENARIO: &str = "title \"It crashes\"\nservers 3\n\nwhen leader after 1ms say \"It leads.\"\nthen crash leader\n";

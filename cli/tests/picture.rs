@@ -1,8 +1,6 @@
 //! `raftworks picture` as somebody meets it who writes a document.
 
-mod common;
-
-use common::{raftworks, scenario, stderr, stdout};
+use crate::common::{raftworks, scenario, stderr, stdout};
 
 #[test]
 fn a_moment_and_a_stretch_are_drawn() {

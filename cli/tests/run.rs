@@ -1,11 +1,9 @@
 //! `raftworks run` as a user meets it: exit codes, JSON, errors with their place.
 
-mod common;
-
 use std::collections::BTreeSet;
 use std::process::Command;
 
-use common::{file, json, raftworks, raftworks_with, scenario, stderr, stdout};
+use crate::common::{file, json, raftworks, raftworks_with, scenario, stderr, stdout};
 
 #[test]
 fn a_scenario_that_comes_out_exits_with_0_and_prints_its_digest() {
@@ -212,7 +210,7 @@ fn every_name_is_documented() {
             .expect("a name")
             .to_string_lossy()
             .into_owned();
-        let path = common::file(&format!("{name}.jsonl"), b"");
+        let path = crate::common::file(&format!("{name}.jsonl"), b"");
         let file = file.to_string_lossy().into_owned();
         names(
             &json(&["run", &file, "--json", "--events", &path]),

@@ -1,11 +1,11 @@
 //! `raftworks trace` and `raftworks import` as a user and another program meet them.
 
-mod common;
-
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use common::{file, json, json_lines, place, raftworks, scenario, scenarios, stderr, stdout};
+use crate::common::{
+    file, json, json_lines, place, raftworks, scenario, scenarios, stderr, stdout,
+};
 use raftworks_sim::trace::CLAIMS;
 use serde_json::Value;
 

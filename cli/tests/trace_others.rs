@@ -1,10 +1,8 @@
 //! Traces in the words of other tools: etcd/raft's TLA+ trace and `ShiViz`.
 
-mod common;
-
 use std::collections::BTreeMap;
 
-use common::{file, json, json_lines, place, raftworks, scenario, scenarios, stdout};
+use crate::common::{file, json, json_lines, place, raftworks, scenario, scenarios, stdout};
 use serde_json::Value;
 
 const EVENTS: [&str; 19] = [

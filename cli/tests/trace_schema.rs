@@ -1,9 +1,7 @@
 //! Every line of a trace is what `docs/trace.schema.json` says. The checker below
 //! knows as much of JSON Schema as that file uses, and refuses to know less.
 
-mod common;
-
-use common::{json_lines, place, raftworks, scenario};
+use crate::common::{json_lines, place, raftworks, scenario};
 use serde_json::{Value, json};
 
 fn schema() -> Value {

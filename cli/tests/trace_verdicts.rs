@@ -1,8 +1,6 @@
 //! Traces of other implementations: whether a majority stood behind what their leaders did.
 
-mod common;
-
-use common::{file, json, raftworks, stdout};
+use crate::common::{file, json, raftworks, stdout};
 use serde_json::{Value, json};
 
 fn trace(name: &str) -> String {
@@ -168,7 +166,7 @@ fn what_may_stand_under_a_name_is_said() {
         );
         let output = raftworks(&["import", &path]);
         assert_eq!(output.status.code(), Some(2));
-        let told = common::stderr(&output);
+        let told = crate::common::stderr(&output);
         assert!(told.contains(expected), "{told}");
     }
 }

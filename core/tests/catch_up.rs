@@ -2,11 +2,9 @@
 //! replicates what the log held when it began, and one that takes less than an election
 //! timeout is enough.
 
-mod common;
-
 use raftworks_core::{CatchUp, Change, Config, Index, ServerId, Time};
 
-use common::{Host, accepted, saved};
+use crate::common::{Host, accepted, saved};
 
 const TIMEOUT_US: u64 = 100_000;
 

@@ -2,16 +2,16 @@
 //! it, before what it promises is durable (Figure 2, "updated on stable storage
 //! before responding to RPCs"), in whatever order writes complete.
 
-mod common;
-
 use raftworks_core::{
     Body, Config, Index, NewServerError, RestoreError, Role, Saved, Server, ServerId, Term, Time,
     WriteError, WriteId,
 };
 
-use common::cluster::Cluster;
-use common::{Bytes, Host, Mail, accepted, append, at, entries_after, request_vote, saved, vote};
-use common::{terms, voters};
+use crate::common::cluster::Cluster;
+use crate::common::{
+    Bytes, Host, Mail, accepted, append, at, entries_after, request_vote, saved, vote,
+};
+use crate::common::{terms, voters};
 
 fn follower() -> Host {
     Host::start(2, 3, saved(1, &[]))

@@ -1,11 +1,9 @@
 //! Elections beyond the paper's rules: how long candidates back off, what of their
 //! own vote counts when, and to the microsecond how long a leader is protected.
 
-mod common;
-
 use raftworks_core::{Backoff, Body, Config, Note, Role, ServerId, Term, Time, VoteRefusal};
 
-use common::{Host, append, at, request_vote, saved, vote};
+use crate::common::{Host, append, at, request_vote, saved, vote};
 
 /// The timeout of all who follow, in microseconds.
 const TIMEOUT_US: u64 = 10_000;
@@ -194,7 +192,7 @@ fn a_leader_is_protected_by_a_quorum_and_not_by_whom_it_heard_last() {
     leader.now = Time(8_000);
     for (follower, time) in [(2, 4_000), (3, 6_000), (5, 8_000)] {
         leader.now = Time(time);
-        leader.receive(follower, 1, common::accepted(1));
+        leader.receive(follower, 1, crate::common::accepted(1));
     }
     // With itself, a majority was heard from until 6 ms.
     let until = 6_000 + TIMEOUT_US;

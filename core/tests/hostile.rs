@@ -2,8 +2,6 @@
 //! reason or ignored, never a panic, and never a step towards losing what is
 //! committed. What an honest but poor network does is in `network`.
 
-mod common;
-
 use std::sync::Arc;
 
 use raftworks_core::{
@@ -11,8 +9,8 @@ use raftworks_core::{
     Term, Time,
 };
 
-use common::invariants::{Seen, check};
-use common::{
+use crate::common::invariants::{Seen, check};
+use crate::common::{
     Bytes, Host, Mail, accepted, append, at, rejected, request_vote, saved, terms, vote, voters,
 };
 

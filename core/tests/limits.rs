@@ -1,14 +1,14 @@
 //! Everything is bounded: what a message carries, what waits, what a client may
 //! ask for, and time, which only runs forwards.
 
-mod common;
-
 use raftworks_core::{
     Body, Config, ConfigError, Index, Mode, NewServerError, ProposeRefusal, ReadId, ReadKind,
     ReadRefusal, Role, Round, Saved, Server, ServerId, SnapshotError, Time,
 };
 
-use common::{Bytes, Host, accepted, append, at, rejected, request_vote, saved, vote, voters};
+use crate::common::{
+    Bytes, Host, accepted, append, at, rejected, request_vote, saved, vote, voters,
+};
 
 /// More than any server keeps waiting.
 const MANY: u64 = 5_000;

@@ -1,12 +1,10 @@
 //! What members know of themselves and of each other besides who decides: where to reach
 //! each other, and whether they are still wanted.
 
-mod common;
-
 use raftworks_core::{Change, ChangeRefusal, Config, Configuration, Saved, ServerId};
 
-use common::Host;
-use common::cluster::Cluster;
+use crate::common::Host;
+use crate::common::cluster::Cluster;
 
 const ALL: [u64; 3] = [1, 2, 3];
 

@@ -1,11 +1,9 @@
 //! Commands that are on the disk need not stay in memory.
 
-mod common;
-
 use raftworks_core::{Body, Entry, Index, Payload};
 
-use common::cluster::Cluster;
-use common::{Bytes, Mail, entries_after};
+use crate::common::cluster::Cluster;
+use crate::common::{Bytes, Mail, entries_after};
 
 /// More than two chunks of the log.
 const ENTRIES: u64 = 150;

@@ -1,12 +1,10 @@
 //! A poor network: messages that are late, doubled, out of order or lost. None
 //! takes back what is known, and none stops what goes on.
 
-mod common;
-
 use raftworks_core::{Body, Config, Index, Mode};
 
-use common::cluster::Cluster;
-use common::{Bytes, Host, accepted, append, at, entries_after, rejected, saved, terms};
+use crate::common::cluster::Cluster;
+use crate::common::{Bytes, Host, accepted, append, at, entries_after, rejected, saved, terms};
 
 // cores.md R6 to R8.
 #[test]

@@ -1,16 +1,14 @@
 //! What a server says about its decisions: each refusal and each step names its
 //! reason, as data.
 
-mod common;
-
 use raftworks_core::{
     AppendRefusal, Body, CommitReason, Config, ElectionReason, Index, Message, Note, Observer,
     Output, ProposalStatus, Role, Server, ServerId, StepDownReason, Term, Time, TimerReason,
     VoteRefusal,
 };
 
-use common::cluster::Cluster;
-use common::{Bytes, accepted, append, at, request_vote, saved, vote, voters};
+use crate::common::cluster::Cluster;
+use crate::common::{Bytes, accepted, append, at, request_vote, saved, vote, voters};
 
 /// Keeps what it hears.
 #[derive(Default)]

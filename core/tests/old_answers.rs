@@ -1,11 +1,9 @@
 //! Rounds are counted anew in each term, and reads in each start: what answers an older question
 //! must not be taken for the answer to a new one.
 
-mod common;
-
 use raftworks_core::{Body, Config, Index, Mode, ReadKind, Round, ServerId};
 
-use common::{Host, append, at, entries_after, saved};
+use crate::common::{Host, append, at, entries_after, saved};
 
 /// What a follower in term 2 answers to an AppendEntries of term 1 and round 82.
 fn answer_to_an_old_question() -> Body<Vec<u8>> {

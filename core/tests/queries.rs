@@ -1,14 +1,12 @@
 //! What a caller can ask of a server, a log and a configuration without changing them, and
 //! how an application gets as much as it can do.
 
-mod common;
-
 use raftworks_core::{
     Body, Config, Configuration, Index, Members, Output, Progress, Quorums, ReadKind, Round,
     ServerId, TransferRefusal,
 };
 
-use common::{Host, at, saved, voters};
+use crate::common::{Host, at, saved, voters};
 
 #[test]
 fn a_leader_says_to_whom_it_hands_leadership_while_it_does() {

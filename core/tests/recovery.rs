@@ -2,8 +2,6 @@
 //! received and installed: no promise is broken, what was committed is there,
 //! and the server catches up with the leader.
 
-mod common;
-
 use std::sync::Arc;
 
 use raftworks_core::{
@@ -11,7 +9,7 @@ use raftworks_core::{
     SnapshotWrite, Term,
 };
 
-use common::{Bytes, DiskWrite, Host, Mail, append, at, saved, voters};
+use crate::common::{Bytes, DiskWrite, Host, Mail, append, at, saved, voters};
 
 /// The terms of what is, or will be, committed.
 const HISTORY: [u64; 9] = [2, 2, 2, 3, 5, 5, 5, 5, 5];
@@ -115,7 +113,7 @@ fn disks_after(host: &Host) -> Vec<Saved<Bytes>> {
 }
 
 /// What a server that starts from this disk knows, against what was promised.
-fn keeps(server: &common::Raft, promise: &Mail) -> bool {
+fn keeps(server: &crate::common::Raft, promise: &Mail) -> bool {
     if server.term() != promise.term {
         return server.term() > promise.term;
     }

@@ -1,14 +1,12 @@
 //! Rounds: every question of a leader says in which round it left, and every
 //! answer echoes it. What an answer confirms (reads, leases) is counted by them.
 
-mod common;
-
 use raftworks_core::{
     Body, Config, Configuration, Index, Members, ReadKind, ReadRefusal, ReadStatus, Round,
     ServerId, Time,
 };
 
-use common::{Bytes, Host, saved};
+use crate::common::{Bytes, Host, saved};
 
 const TIMEOUT_US: u64 = 100_000;
 const HEARTBEAT_US: u64 = 10_000;

@@ -1,7 +1,5 @@
 //! What travels and is stored, written and read back by `serde`: equal, or refused.
 
-mod common;
-
 use std::sync::Arc;
 
 use raftworks_core::{
@@ -10,7 +8,7 @@ use raftworks_core::{
 };
 use serde_json::{from_str, to_string};
 
-use common::{Bytes, at, saved, voters};
+use crate::common::{Bytes, at, saved, voters};
 
 /// Everything that a set of members can have.
 fn members() -> Members {

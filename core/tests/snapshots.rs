@@ -1,8 +1,6 @@
 //! The edges of snapshots: what is just allowed and what is just not, what a witness is
 //! sent and what it knows, and which snapshots must stay readable.
 
-mod common;
-
 use std::sync::Arc;
 
 use raftworks_core::{
@@ -10,7 +8,7 @@ use raftworks_core::{
     SnapshotError,
 };
 
-use common::{Bytes, Host, accepted, append, at, saved, voters};
+use crate::common::{Bytes, Host, accepted, append, at, saved, voters};
 
 const SIZE: u64 = 3;
 

@@ -1,7 +1,5 @@
 //! The test for storages: it lets good ones pass, and finds what is wrong with others.
 
-mod common;
-
 use std::sync::Arc;
 
 use raftworks_core::storage::{self, Fault, Storage};
@@ -9,7 +7,7 @@ use raftworks_core::{
     Configuration, Entry, HardState, Index, Install, Saved, Snapshot, SnapshotWrite, Write, WriteId,
 };
 
-use common::Bytes;
+use crate::common::Bytes;
 
 /// A storage that does something else than it should with each write.
 struct Broken(Saved<Bytes>, fn(&mut Write, &mut Vec<Entry<Bytes>>));

@@ -1,8 +1,6 @@
 //! The chapters of the course: what each of them has, and that it comes to its end whatever
 //! the reader chooses. That they come out with many seeds is tested with all scenarios.
 
-mod files;
-
 use std::sync::Arc;
 
 use raftworks_sim::scenario::{Order, Topic};
@@ -13,7 +11,7 @@ const LANGUAGE: &str = "de";
 const MAX_HEADLINE_CHARS: usize = 60;
 
 fn chapters() -> Vec<(String, Arc<Scenario>)> {
-    let files = files::scenario_files().into_iter();
+    let files = crate::files::scenario_files().into_iter();
     let chapters = files.filter(|(name, _)| name.starts_with("chapters/"));
     let read = |(name, text): (String, String)| {
         let scenario = Scenario::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));

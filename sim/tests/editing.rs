@@ -1,8 +1,6 @@
 //! What an editor needs of the language: all errors of a text, a tidy text, and
 //! what could stand where somebody types.
 
-mod files;
-
 use raftworks_sim::Scenario;
 use raftworks_sim::scenario::{ParseError, complete, format};
 
@@ -78,7 +76,7 @@ fn a_text_is_tidied_and_keeps_what_its_author_wrote() {
 /// All files of the house are tidy.
 #[test]
 fn the_scenario_files_are_tidy() {
-    for (name, text) in files::scenario_files() {
+    for (name, text) in crate::files::scenario_files() {
         assert_eq!(format(&text).as_deref(), Ok(&*text), "{name}");
     }
 }

@@ -1,15 +1,13 @@
 //! The scenario language for any scenario: what is printed reads back as the
 //! same, and nothing that is read can break the reader or the cluster.
 
-mod generate;
-
 use std::sync::Arc;
 
 use proptest::prelude::*;
 use raftworks_sim::scenario::{format, parse_action, parse_run_action};
 use raftworks_sim::{RunAction, Scenario};
 
-use generate::{action, scenario, time};
+use crate::generate::{action, scenario, time};
 
 /// Lines are where a scenario was written, not what it says.
 fn without_lines(mut scenario: Scenario) -> Scenario {

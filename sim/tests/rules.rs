@@ -150,7 +150,7 @@ fn each_rule_matters() {
 /// Whatever rule is missing, a server may do wrong, but it does not panic, and the
 /// run goes on: what broke first is not all that happens to it.
 ///
-/// `RULES_SEEDS=500 cargo test -p raftworks-sim --test rules panic` looks at more.
+/// `RULES_SEEDS=500 cargo test -p raftworks-sim rules::no_missing_rule` looks at more.
 #[test]
 fn no_missing_rule_makes_a_server_panic() {
     let given = std::env::var("RULES_SEEDS").ok();

@@ -111,7 +111,7 @@ fn a_saved_test_is_the_one_that_is_compiled_here() {
     assert_eq!(
         text,
         include_str!("saved/run.rs.txt"),
-        "behaviour changed? RAFTWORKS_BLESS=1 cargo test -p raftworks-sim --test save"
+        "behaviour changed? RAFTWORKS_BLESS=1 cargo test -p raftworks-sim save::"
     );
 }
 

@@ -1,8 +1,6 @@
 //! Every shipped scenario does what it says: its expectations come out, no
 //! property fails, and every caption is shown, with its own seed and with others.
 
-mod files;
-
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -10,7 +8,7 @@ use raftworks_core::Time;
 use raftworks_sim::scenario::{Judge, Order, Step, parse_action};
 use raftworks_sim::{Action, Run, Scenario, World};
 
-use files::scenario_files;
+use crate::files::scenario_files;
 
 const OTHER_SEEDS: u64 = 50;
 

@@ -1,7 +1,7 @@
 //! Swarm seeds: no property fails, the healed core recovers, and each seed is the
 //! same run for ever.
 //!
-//! `SWARM_SEEDS=0..10000 cargo test --release -p raftworks-sim --test swarm` looks at
+//! `SWARM_SEEDS=0..10000 cargo test --release -p raftworks-sim swarm::` looks at
 //! ten thousand of them.
 
 use std::sync::Arc;

@@ -96,11 +96,16 @@ fn longer(package: &str, test: &str, only: &str, variable: (&str, &str)) -> Outc
 
 fn second_opinion() -> Outcome {
     let seeds = ("DIFFERENTIAL_SEEDS", "20000");
-    longer("raftworks-sim", "differential", "", seeds)
+    longer("raftworks-sim", "all", "differential::", seeds)
 }
 
 fn rules() -> Outcome {
-    longer("raftworks-sim", "rules", "panic", ("RULES_SEEDS", "500"))
+    longer(
+        "raftworks-sim",
+        "all",
+        "rules::no_missing_rule",
+        ("RULES_SEEDS", "500"),
+    )
 }
 
 fn kills() -> Outcome {

@@ -61,6 +61,18 @@ pub(crate) fn check() -> Outcome {
     Err(format!("not tidy:\n  {}", faults.join("\n  ")))
 }
 
+/// Whether this is a file of tests that neither the `all.rs` beside it names, nor its crate.
+fn is_left_out(file: &Path) -> bool {
+    let folder = file.parent().filter(|_| file.ends_with("main.rs"));
+    let file = folder.unwrap_or(file);
+    let name = file.file_stem().unwrap_or_default().to_string_lossy();
+    let lacks = |other: &str, line: String| {
+        let text = std::fs::read_to_string(file.with_file_name(other));
+        text.is_ok_and(|text| !text.lines().any(|it| it == line))
+    };
+    lacks("all.rs", format!("mod {name};")) && lacks("../Cargo.toml", format!("name = \"{name}\""))
+}
+
 fn look_at(file: &str, text: &str, faults: &mut Vec<String>) {
     let mut fault = |line: usize, what: String| faults.push(format!("{file}:{line}: {what}"));
     let is_rust = Path::new(file)
@@ -106,6 +118,9 @@ fn look_at(file: &str, text: &str, faults: &mut Vec<String>) {
                 "a file opens with what it owns, in `//!` lines".to_owned(),
             );
         }
+        if is_left_out(Path::new(file)) {
+            fault(1, "these tests never run: name them in all.rs".to_owned());
+        }
         let lines = text.lines().count();
         if lines > MAX_LINES {
             fault(
@@ -118,7 +133,15 @@ fn look_at(file: &str, text: &str, faults: &mut Vec<String>) {
 
 #[cfg(test)]
 mod tests {
-    use super::climbs;
+    use super::*;
+
+    #[test]
+    fn tests_that_would_never_run_are_noticed() {
+        let left_out = |file| is_left_out(&Path::new("..").join(file));
+        assert!(left_out("sim/tests/new.rs") && left_out("sim/tests/new/main.rs"));
+        assert!(!left_out("sim/tests/why.rs") && !left_out("sim/tests/digests.rs"));
+        assert!(!left_out("view/tests/new.rs"));
+    }
 
     #[test]
     fn imports_of_the_page_go_one_way() {

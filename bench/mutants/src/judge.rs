@@ -1,6 +1,6 @@
 //! Runs the tests with one mistake.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use crate::project::Project;
@@ -21,26 +21,43 @@ pub enum Verdict {
 /// The tests, the quickest first.
 pub struct Tests {
     folder: PathBuf,
-    certain: Vec<PathBuf>,
-    random: Vec<PathBuf>,
+    certain: Vec<Group>,
+    random: Vec<Group>,
 }
 
-/// The most seconds of the processor that a test program may take.
+/// The tests of one module.
+struct Group {
+    program: PathBuf,
+    module: String,
+    names: Vec<String>,
+}
+
+fn groups_of(program: &Path) -> Vec<Group> {
+    let list = Command::new(program).arg("--list").output();
+    let list = list.expect("it has just been built").stdout;
+    let list = String::from_utf8_lossy(&list);
+    let names = list.lines().filter_map(|line| line.strip_suffix(": test"));
+    let names: Vec<String> = names.map(str::to_owned).collect();
+    let module = |name: &str| name.split("::").next().unwrap_or_default().to_owned();
+    let groups = names.chunk_by(|one, other| module(one) == module(other));
+    let group = |names: &[String]| Group {
+        program: program.to_owned(),
+        module: module(&names[0]),
+        names: names.to_vec(),
+    };
+    groups.map(group).collect()
+}
+
+/// The most seconds of the processor that a group of tests may take.
 const SECONDS: u32 = 8;
 
 impl Tests {
     pub fn of(project: &Project) -> Tests {
-        let name = |test: &PathBuf| {
-            let name = test.file_name().unwrap_or_default().to_string_lossy();
-            name.split('-').next().unwrap_or_default().to_owned()
-        };
-        let (random, mut certain): (Vec<PathBuf>, Vec<PathBuf>) = project
-            .tests
-            .iter()
-            .cloned()
-            .partition(|test| name(test) == "random");
+        let groups = project.tests.iter().flat_map(|program| groups_of(program));
+        let (random, mut certain): (Vec<Group>, Vec<Group>) =
+            groups.partition(|group| group.module == "random");
         let quick = ["transcripts", "paper", "durability", "limits", "notes"];
-        let place = |test: &PathBuf| quick.iter().position(|&q| name(test) == q);
+        let place = |test: &Group| quick.iter().position(|&q| test.module == q);
         certain.sort_by_key(|test| place(test).unwrap_or(quick.len()));
         Tests {
             folder: project.folder.join("core"),
@@ -53,7 +70,7 @@ impl Tests {
     pub fn pass_unbroken(&self) -> Result<(), String> {
         for test in self.certain.iter().chain(&self.random) {
             if self.run(test, 0) != Some(true) {
-                return Err(format!("{} fails by itself", test.display()));
+                return Err(format!("{} fails by itself", test.module));
             }
         }
         Ok(())
@@ -67,7 +84,7 @@ impl Tests {
                 None => return Verdict::Endless,
             }
         }
-        let passes = |test: &PathBuf| self.run(test, number) == Some(true);
+        let passes = |test: &Group| self.run(test, number) == Some(true);
         if self.random.iter().all(passes) {
             Verdict::Survives
         } else {
@@ -75,13 +92,15 @@ impl Tests {
         }
     }
 
-    /// Whether the tests of this program pass; `None` when they do not end.
-    fn run(&self, test: &PathBuf, number: usize) -> Option<bool> {
+    /// Whether the tests of this group pass; `None` when they do not end.
+    fn run(&self, test: &Group, number: usize) -> Option<bool> {
         // A mistake may also make it take all memory.
-        let limited = format!("ulimit -t {SECONDS}; ulimit -v 4000000; exec \"$0\" --quiet");
+        let limited =
+            format!("ulimit -t {SECONDS}; ulimit -v 4000000; exec \"$0\" --quiet --exact \"$@\"");
         let status = Command::new("sh")
             .args(["-c", &limited])
-            .arg(test)
+            .arg(&test.program)
+            .args(&test.names)
             .current_dir(&self.folder)
             .env("RAFTWORKS_MUTANT", number.to_string())
             .stdout(Stdio::null())

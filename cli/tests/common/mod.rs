@@ -1,5 +1,4 @@
 //! What the tests of the command line share.
-#![allow(dead_code, reason = "not every test file needs all of it")]
 
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
@@ -51,10 +50,13 @@ pub(crate) fn scenarios() -> Vec<String> {
     names
 }
 
-/// A place for one test's file, in cargo's folder for such files.
+/// A place for one test's file, in a folder of its own: tests run side by side.
 pub(crate) fn place(name: &str) -> String {
-    let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
-    path.to_string_lossy().into_owned()
+    let test = std::thread::current();
+    let test = test.name().unwrap_or_default().replace("::", "-");
+    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(test);
+    std::fs::create_dir_all(&folder).expect("a folder");
+    folder.join(name).to_string_lossy().into_owned()
 }
 
 /// A file for one test.

@@ -3,9 +3,6 @@
 //! hold after every step (`invariants`). The test decides which writes reach
 //! the disk, which are reported, and which messages arrive.
 
-// Each test file is a crate of its own and uses a part of this.
-#![allow(dead_code)]
-
 use std::collections::VecDeque;
 
 use raftworks_core::{

@@ -1,6 +1,6 @@
 //! 3B: log replication.
 
-use crate::{command, each};
+use crate::lab::{command, each};
 
 #[test]
 fn basic_agree_3b() {

@@ -1,6 +1,6 @@
 //! 3A: leader election.
 
-use crate::each;
+use crate::lab::each;
 
 #[test]
 fn initial_election_3a() {

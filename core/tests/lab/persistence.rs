@@ -1,7 +1,7 @@
 //! 3C: persistence, Figure 8, and networks that cannot be relied on.
 
-use crate::net::{Net, Network};
-use crate::{command, each};
+use crate::lab::net::{Net, Network};
+use crate::lab::{command, each};
 
 fn restart_all(net: &mut Net) {
     for id in net.ids() {

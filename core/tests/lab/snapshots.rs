@@ -1,7 +1,7 @@
 //! 3D: log compaction.
 
-use crate::net::{Net, Network};
-use crate::{command, each};
+use crate::lab::net::{Net, Network};
+use crate::lab::{command, each};
 
 /// Rounds in which one server is away, and comes back to a compacted log.
 fn rounds(net: &mut Net, network: Network, disconnects: bool, crashes: bool) {

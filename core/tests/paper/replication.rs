@@ -203,5 +203,5 @@ fn a_proposal_is_refused_with_a_reason_and_leaves_no_trace() {
     host.time_out();
     assert_eq!(host.server.role(), Role::Candidate);
     assert_eq!(propose(&mut host), refusal(None));
-    assert_eq!(terms(&host.server), []);
+    assert_eq!(terms(&host.server), [0_u64; 0]);
 }

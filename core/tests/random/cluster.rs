@@ -7,8 +7,8 @@ use raftworks_core::{
     Backoff, Change, Config, Index, Leave, Members, Payload, Quorums, ReadKind, ServerId, Time,
 };
 
-use crate::cases;
-use crate::world::World;
+use crate::random::cases;
+use crate::random::world::World;
 
 /// One thing that happens. Numbers count modulo what there is.
 #[derive(Clone, Copy, Debug)]

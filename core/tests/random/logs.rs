@@ -3,9 +3,9 @@
 use proptest::prelude::*;
 use raftworks_core::{Configuration, Index, ServerId};
 
-use crate::cases;
 use crate::common::cluster::Cluster;
 use crate::common::terms;
+use crate::random::cases;
 
 /// Terms that never fall: a start and steps of the given width.
 fn climb(start: u64, width: u64, steps: &[u64]) -> Vec<u64> {

@@ -8,9 +8,9 @@ use raftworks_core::{
     ServerId, Snapshot, Term, WriteId,
 };
 
-use crate::cases;
 use crate::common::invariants::{Seen, check};
 use crate::common::{Bytes, Host, saved};
+use crate::random::cases;
 
 /// A number that is interesting because of what the server holds.
 #[derive(Clone, Copy, Debug)]

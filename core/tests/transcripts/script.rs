@@ -10,8 +10,8 @@ use raftworks_core::{
 };
 
 use crate::common::{Bytes, Mail, accepted, append, at, rejected, request_vote, vote};
-use crate::words;
-use crate::world::{World, ids};
+use crate::transcripts::words;
+use crate::transcripts::world::{World, ids};
 
 /// The text with its answers written anew.
 pub(crate) fn play(name: &str, text: &str) -> String {

@@ -6,7 +6,7 @@ use raftworks_core::{Config, Configuration, Index, Members, Payload, ServerId, T
 
 use crate::common::invariants::{Seen, check};
 use crate::common::{Bytes, Host, Mail, entries_after};
-use crate::words;
+use crate::transcripts::words;
 
 pub(crate) struct World {
     pub(crate) hosts: BTreeMap<u64, Host>,

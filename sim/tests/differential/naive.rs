@@ -9,8 +9,8 @@ use raftworks_sim::{
     Body, Configuration, Event, EventKind, Message, Packet, Payload, Property, ServerId, World,
 };
 
-use crate::plain::{begins, concerns, decides, one_step};
-use crate::view::{Item, Known, View};
+use crate::differential::plain::{begins, concerns, decides, one_step};
+use crate::differential::view::{Item, Known, View};
 
 type Sent = Message<raftworks_sim::Command>;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use raftworks_sim::{Address, Configuration, Event, EventKind, Members, ServerId};
 
-use crate::view::Item;
+use crate::differential::view::Item;
 
 /// Whether an event may have changed a server.
 pub(crate) fn concerns(event: &Event, server: ServerId) -> bool {

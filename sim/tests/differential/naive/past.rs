@@ -6,8 +6,8 @@ use std::rc::Rc;
 use raftworks_sim::{Effect, Event, Property};
 
 use super::{Election, Naive};
-use crate::plain::begins;
-use crate::view::{Item, View};
+use crate::differential::plain::begins;
+use crate::differential::view::{Item, View};
 
 impl Naive {
     /// I13, and I14's steps.

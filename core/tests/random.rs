@@ -4,9 +4,6 @@
 //! worth that run by default. A failure prints the smallest schedule that was
 //! found, and what each of its steps did.
 
-#[path = "../common/mod.rs"]
-mod common;
-
 mod cluster;
 mod logs;
 mod one_server;

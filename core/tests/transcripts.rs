@@ -3,11 +3,9 @@
 //! named after its behaviour; README.md beside them says which bug of a real
 //! library each one guards against.
 //!
-//! `RAFTWORKS_BLESS=1 cargo test -p raftworks-core --test transcripts` writes
+//! `RAFTWORKS_BLESS=1 cargo test -p raftworks-core transcripts::` writes
 //! the answers anew: read the difference before you believe it.
 
-#[path = "../common/mod.rs"]
-mod common;
 mod script;
 mod words;
 mod world;

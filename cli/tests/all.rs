@@ -1,0 +1,16 @@
+//! The tests of this folder, as one program: what they share is compiled once.
+
+mod check;
+mod common;
+mod document;
+mod explore;
+mod incident;
+mod lab;
+mod link;
+mod mdbook;
+mod picture;
+mod run;
+mod trace;
+mod trace_others;
+mod trace_schema;
+mod trace_verdicts;

@@ -1,0 +1,35 @@
+//! The tests of this folder, as one program: what they share is compiled once.
+
+mod chaos;
+mod chapters;
+mod clients;
+mod coverage;
+mod differential;
+mod document;
+mod editing;
+mod faults;
+mod files;
+mod forced;
+mod generate;
+mod history;
+mod judging;
+mod language;
+mod language_roundtrip;
+mod linearizability;
+mod outline;
+mod properties_document;
+mod rare_faults;
+mod reading;
+mod refinement;
+mod reported;
+mod review;
+mod rules;
+mod save;
+mod scenarios;
+mod selecting;
+mod settings;
+mod shrink;
+mod steps;
+mod swarm;
+mod telling;
+mod why;
