@@ -45,7 +45,23 @@ impl PartialEq for AnswerView {
 /// What can be asked about what is selected.
 pub fn questions(run: &Run, selection: Selection) -> Vec<Question> {
     match selection {
-        Selection::Server(id) => about_server(run, id),
+        Selection::Server(id) => {
+            let mut questions = about_server(run, id);
+            // Of a follower to which nothing happened, one wants to know how it got its leader.
+            let host = run
+                .world()
+                .host(id)
+                .filter(|host| host.is_up() && !host.leads());
+            if let Some(leader) = host.and_then(|host| host.server().leader()) {
+                let elected = Question::Election(leader);
+                questions.extend(
+                    about_server(run, leader)
+                        .into_iter()
+                        .find(|it| *it == elected),
+                );
+            }
+            questions
+        }
         Selection::Client(id) => about_client(run, ClientId(id)),
         Selection::Message(_) | Selection::Link(..) | Selection::Cluster | Selection::Nothing => {
             about_cluster(run)

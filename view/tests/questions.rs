@@ -15,6 +15,7 @@ const THREE_CRASH: &str = "at 1s crash 1\nat 1s crash 3\nat 1s crash 4\nat 1s wr
 
 const TABLE: &[Row] = &[
     ("", 1000, server(2), &["did server 2 start an election?"]),
+    ("", 1000, server(1), &["did server 2 start an election?"]),
     ("at 1s crash 1", 1001, server(1), &["is server 1 down?"]),
     ("at 1s crash 1\nat 1100ms restart 1", 1101, server(1), &[]),
     (
