@@ -284,6 +284,9 @@ pub fn plays(fragment: &str) -> bool {
     pairs(fragment).is_ok_and(|pairs| value(&pairs, "play").is_some())
 }
 
+/// What an address says of a page that is shown as a lecture.
+pub const LECTURE: &str = "&lecture=1";
+
 /// The same run from its beginning on, playing. In *Learn*, the reader does themselves what the
 /// chapter asks for.
 pub fn from_start(room: Room, link: Link) -> String {

@@ -89,7 +89,9 @@ fn open_first(mode: Mode, player: &Player) -> Result<Page, String> {
         if let Some(branches) = browser::load_for_session(browser::BRANCHES) {
             player.restore_branches(&branches);
         }
-        return Ok(in_room(room).after(&lab_query));
+        let mut page = in_room(room).after(&lab_query);
+        page.is_lecture = fragment.contains(link::LECTURE);
+        return Ok(page);
     }
     rooms::learn::enter(player, Room::Learn);
     if let Some(Err(refused)) = opened {

@@ -115,7 +115,21 @@ fn room(browser: &Browser<'_>, _: &Server) -> Step {
     let rules = "return !!document.querySelector('[data-part=rules] [data-rule]')";
     browser.wait("the rules", rules)?;
     let now = browser.run("return raftworks.digest()")?;
-    equal("the same cluster", now, digest)
+    equal("the same cluster", now, digest.clone())?;
+    browser.press(&["f"])?;
+    let address = "return location.hash.includes('lecture=1') && location.href";
+    let address = browser.wait("the address of a lecture", address)?;
+    browser.go("about:blank")?;
+    browser.go(address.as_str().unwrap_or_default())?;
+    let lecture = "return !!document.querySelector('.player.lecture') && raftworks.digest()";
+    equal(
+        "the same moment",
+        browser.wait("the lecture", lecture)?,
+        digest,
+    )?;
+    browser.run("location.hash = 'room=explore'")?;
+    let ended = "return !!document.querySelector('.player.explore:not(.lecture)')";
+    browser.wait("its end", ended).map(drop)
 }
 
 fn panic(browser: &Browser<'_>, _: &Server) -> Step {

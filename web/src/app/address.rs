@@ -69,7 +69,7 @@ pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
     };
     {
         let (written, run) = (Rc::clone(&written), ui.run.clone());
-        let turns = Rc::clone(&turns);
+        let (turns, place) = (Rc::clone(&turns), Rc::clone(&place));
         use_effect_with(ui.player.clone(), move |player| {
             let (player, kept) = (player.clone(), player.clone());
             let follow = move |_: &web_sys::Event| {
@@ -83,6 +83,10 @@ pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
                 match open(&player, &fragment) {
                     Ok(()) => {
                         let (room, lab_query) = place_in(&fragment);
+                        let was_lecture = place.borrow().page.is_lecture;
+                        if fragment.contains(link::LECTURE) != was_lecture {
+                            run.emit(Command::Page(Change::Lecture));
+                        }
                         run.emit(Command::Page(Change::Room(room)));
                         run.emit(Command::Page(lab_query));
                     }
@@ -101,7 +105,8 @@ pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
         });
     }
     let is_read = ui.page.followed.is_none();
-    let key = (ui.player.clone(), ui.page.room, lab_query, is_read);
+    let shown = (ui.page.room, ui.page.is_lecture);
+    let key = (ui.player.clone(), shown, lab_query, is_read);
     use_effect_with(key, move |(player, ..)| {
         let shown = player.clone();
         let follow = move || {
@@ -133,7 +138,10 @@ fn write(player: &Player, Place { page, lab_query }: &Place, written: &Rc<RefCel
     }
     let link = player.link();
     let moment = link.split_once('#').map_or("", |(_, moment)| moment);
-    let fragment = link::in_room(page.room, lab_query, moment);
+    let mut fragment = link::in_room(page.room, lab_query, moment);
+    if page.is_lecture {
+        fragment.push_str(link::LECTURE);
+    }
     let mut written = written.borrow_mut();
     if fragment == written.fragment || fragment.len() > link::MAX_BYTES {
         return;
