@@ -20,6 +20,17 @@ pub(crate) fn chromium() -> Outcome<PathBuf> {
     found("chromedriver")
 }
 
+/// Chromium without its own user interface, where Debian has it: tests take half the time in it.
+/// This is the program itself; the script on the path leaves it running when it is ended.
+pub(crate) fn headless_shell() -> Option<PathBuf> {
+    const NAME: &str = "chromium-headless-shell";
+    if std::env::var_os("CHROMIUM").is_some() {
+        return None;
+    }
+    debian("Chromium", &[(NAME, NAME)]).ok()?;
+    Some(PathBuf::from("/usr/lib/chromium").join(NAME)).filter(|shell| shell.is_file())
+}
+
 /// Firefox: its driver, which Debian does not have.
 pub(crate) fn firefox() -> Outcome<PathBuf> {
     if on_path("firefox").is_none() {

@@ -139,7 +139,7 @@ fn main() -> ExitCode {
     let outcome = run::enter_root().and_then(|()| match Arguments::parse().command {
         Command::Serve { port, release } => page::serve(port, release),
         Command::Build => page::build(),
-        Command::Site { keep_page } => site::build(keep_page),
+        Command::Site { keep_page } => site::build(keep_page, None),
         Command::Documents => documents::write(),
         Command::Check => check::all(),
         Command::Test { only, list } => test::run(only.as_deref(), list),

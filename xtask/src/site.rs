@@ -13,8 +13,9 @@ const CRATES: [&str; 3] = ["raftworks-core", "raftworks-sim", "raftworks-labs"];
 /// Documentation is built apart, so that nothing else stands in it.
 const API: &str = "target/api";
 
-/// Builds everything; with `keep_page`, beside the page that is there.
-pub(crate) fn build(keep_page: bool) -> Outcome {
+/// Builds everything; with `keep_page`, beside the page that is there. `preprocessor` takes the
+/// place of the command in `book.toml`.
+pub(crate) fn build(keep_page: bool, preprocessor: Option<&str>) -> Outcome {
     if keep_page {
         page::built()?;
     } else {
@@ -22,7 +23,9 @@ pub(crate) fn build(keep_page: bool) -> Outcome {
     }
     let mdbook = tools::mdbook()?;
     // It says itself where the book goes, in book.toml.
-    run(Command::new("mdbook").arg("build").env("PATH", mdbook))?;
+    let mut book = Command::new("mdbook");
+    book.envs(preprocessor.map(|command| ("MDBOOK_PREPROCESSOR__RAFTWORKS__COMMAND", command)));
+    run(book.arg("build").env("PATH", mdbook))?;
     let mut doc = cargo(&["doc", "--no-deps", "--quiet", "--target-dir", API]);
     run(doc.args(CRATES.iter().flat_map(|name| ["--package", name])))?;
     let api = Path::new(DIST).join("api");

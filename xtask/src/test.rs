@@ -1,12 +1,15 @@
 //! Everything that CI runs, in steps, the quickest first.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use crate::run::{cargo, run as run_command};
 use crate::{Outcome, bench, browsers, check, page, site, size, tools};
 
 /// One of the things that are run, one after the other.
+#[derive(Clone, Copy)]
 pub(crate) struct Step {
     /// What it is chosen by.
     pub(crate) name: &'static str,
@@ -16,7 +19,7 @@ pub(crate) struct Step {
     pub(crate) run: fn() -> Outcome,
 }
 
-const STEPS: [Step; 14] = [
+const FIRST: [Step; 5] = [
     Step {
         name: "check",
         what: "format, lints, documentation, versions, tidiness",
@@ -38,29 +41,37 @@ const STEPS: [Step; 14] = [
         run: no_std,
     },
     Step {
-        name: "release",
-        what: "digests of an optimized build, equal to those of every other",
-        run: release,
-    },
-    Step {
         name: "benchmarks",
         what: "everything that measures is compiled, and nothing is measured",
         run: bench::compile,
     },
-    Step {
-        name: "wasm",
-        what: "the page's parts in Chromium, digests equal the native ones",
-        run: wasm,
-    },
+];
+
+/// What mostly keeps one core busy, or none. It is done meanwhile.
+const BESIDE: [Step; 2] = [
     Step {
         name: "build",
         what: "the page as it is published, and what it may weigh",
         run: || page::build().and_then(|()| size::check()),
     },
     Step {
+        name: "release",
+        what: "digests of an optimized build, equal to those of every other",
+        run: release,
+    },
+];
+
+/// What needs both, or the machine to itself.
+const LAST: [Step; 7] = [
+    Step {
         name: "site",
         what: "the book and the documentation of the crates beside it, with every link",
-        run: || site::build(true),
+        run: site,
+    },
+    Step {
+        name: "wasm",
+        what: "the page's parts in Chromium, digests equal the native ones",
+        run: wasm,
     },
     Step {
         name: "end-to-end",
@@ -91,7 +102,60 @@ const STEPS: [Step; 14] = [
 
 /// Runs the steps of CI whose name contains `only`.
 pub(crate) fn run(only: Option<&str>, list: bool) -> Outcome {
-    run_steps("test", &STEPS, only, list)
+    let all = [&FIRST[..], &BESIDE, &LAST].concat();
+    if list || only.is_some() {
+        return run_steps("test", &all, only, list);
+    }
+    // Both sides need it, and only one rustup may install at a time.
+    tools::rustup("target", tools::WASM, "the page is compiled to WebAssembly")?;
+    let xtask = std::env::current_exe().map_err(|error| error.to_string())?;
+    let failed = AtomicBool::new(false);
+    let until_one_fails = |steps: &[Step], take: &dyn Fn(&Step) -> Outcome| {
+        let mut steps = steps.iter().take_while(|_| !failed.load(Ordering::Relaxed));
+        let outcome = steps.try_for_each(take);
+        outcome.inspect_err(|_| failed.store(true, Ordering::Relaxed))
+    };
+    std::thread::scope(|scope| {
+        let beside = scope.spawn(|| until_one_fails(&BESIDE, &|step| take_beside(&xtask, step)));
+        let first = until_one_fails(&FIRST, &|step| take("test", step));
+        if !beside.is_finished() {
+            println!("\nWaiting for what runs in the background.");
+        }
+        match (first, beside.join().map_err(|_| "a step panicked")?) {
+            (Err(one), Err(other)) => Err(format!("{one}\n\n{other}")),
+            (first, beside) => first.and(beside),
+        }
+    })?;
+    until_one_fails(&LAST, &|step| take("test", step))?;
+    println!("\nxtask: {} passed, 0 failed", all.len());
+    Ok(())
+}
+
+/// Takes a step in a process of its own, so that what it says stays in one piece.
+fn take_beside(xtask: &Path, step: &Step) -> Outcome {
+    let output = Command::new(xtask)
+        .args(["test", "--only", step.name])
+        .output();
+    let output = output.map_err(|error| format!("{}: {error}", step.name))?;
+    let said = String::from_utf8_lossy(&output.stdout);
+    if !output.status.success() {
+        return Err(format!("{said}{}", String::from_utf8_lossy(&output.stderr)));
+    }
+    print!("{said}");
+    Ok(())
+}
+
+/// Takes a step of this command, and says how long it took.
+fn take(command: &str, Step { name, what, run }: &Step) -> Outcome {
+    println!("\n=== {name}: {what}");
+    let start = Instant::now();
+    let outcome = run();
+    let seconds = start.elapsed().as_secs();
+    outcome.map_err(|error| {
+        format!("=== {name} failed after {seconds} s\n{error}\nRepeat it with: cargo xtask {command} --only {name}")
+    })?;
+    println!("=== {name} passed in {seconds} s");
+    Ok(())
 }
 
 /// Runs the steps of this command whose name contains `only`, or lists them.
@@ -113,28 +177,7 @@ pub(crate) fn run_steps(command: &str, all: &[Step], only: Option<&str>, list: b
             Err("no such step".to_owned())
         };
     }
-    let mut passed = 0;
-    for step in &steps {
-        println!("\n=== {}: {}", step.name, step.what);
-        let start = Instant::now();
-        let outcome = (step.run)();
-        let seconds = start.elapsed().as_secs();
-        match outcome {
-            Ok(()) => {
-                passed += 1;
-                println!("=== {} passed in {seconds} s", step.name);
-            }
-            Err(error) => {
-                println!("xtask: {passed} passed, 1 failed");
-                return Err(format!(
-                    "=== {} failed after {seconds} s\n{error}\nRepeat it with: cargo xtask {command} --only {}",
-                    step.name, step.name
-                ));
-            }
-        }
-    }
-    println!("\nxtask: {passed} passed, 0 failed");
-    Ok(())
+    steps.into_iter().try_for_each(|step| take(command, step))
 }
 
 fn native() -> Outcome {
@@ -198,6 +241,12 @@ fn release() -> Outcome {
     ]))
 }
 
+/// With the command line that the tests were run with: to build another one takes minutes.
+fn site() -> Outcome {
+    run_command(&mut cargo(&["test", "--workspace", "--quiet", "--no-run"]))?;
+    site::build(true, Some("target/debug/raftworks mdbook"))
+}
+
 fn wasm() -> Outcome {
     parts("CHROMEDRIVER", browsers::chromium()?)
 }
@@ -232,7 +281,7 @@ fn parts(variable: &str, driver: PathBuf) -> Outcome {
 }
 
 fn chromium() -> Outcome {
-    in_browser("chromium", "CHROMEDRIVER", browsers::chromium()?)
+    in_chromium(&["test"])
 }
 
 fn firefox() -> Outcome {
@@ -255,6 +304,11 @@ fn in_browser(name: &str, variable: &str, driver: PathBuf) -> Outcome {
 }
 
 fn views() -> Outcome {
-    let mut command = page::end_to_end(&["test", "--views"])?;
+    in_chromium(&["test", "--views"])
+}
+
+fn in_chromium(words: &[&str]) -> Outcome {
+    let mut command = page::end_to_end(words)?;
+    command.envs(browsers::headless_shell().map(|shell| ("CHROMIUM", shell)));
     run_command(command.env("AXE", tools::axe()?))
 }
