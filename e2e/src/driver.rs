@@ -84,8 +84,6 @@ impl Driver {
         command.env("DISPLAY", format!(":{display}"));
         // No graphics card, no session of a desktop.
         command.env("LIBGL_ALWAYS_SOFTWARE", "1");
-        command.env("WEBKIT_SKIA_ENABLE_CPU_RENDERING", "1");
-        command.env("WEBKIT_DISABLE_COMPOSITING_MODE", "1");
         command
             .env("NO_AT_BRIDGE", "1")
             .env("GSETTINGS_BACKEND", "memory");

@@ -182,7 +182,11 @@ fn all(browser: &Browser<'_>, server: &Server, steps: fn(&Way) -> &'static [&'st
         match go(browser, server, way, steps(way)) {
             Ok(()) => {}
             Err(failure @ Failure::Driver(_)) => return Err(failure.while_at(way.what)),
-            Err(failure) => lost.push(format!("{}: {failure}", way.what)),
+            Err(failure) => {
+                // The next way loads another page, and its console is empty.
+                let console = browser.errors().unwrap_or_default();
+                lost.push(format!("{}: {failure}; console: {console:?}", way.what));
+            }
         }
     }
     if lost.is_empty() {
