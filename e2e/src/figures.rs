@@ -178,12 +178,9 @@ fn diagram(browser: &Browser<'_>, scenario: &str) -> Step {
 /// Script time per frame while busy servers are shown.
 fn frames(browser: &Browser<'_>, scenario: &str, what: &str, target_ms: f64) -> Step {
     browser.run(&format!("raftworks.open('{scenario}'); raftworks.speed(0.05); raftworks.seekTime(9000000); raftworks.play()"))?;
-    // Asked of the page itself: to write out the state would make the frames late.
-    browser.wait(
-        "600 frames",
-        "return document.querySelector('[data-part=bar]').getAttribute('aria-valuenow') > 9400 && raftworks.frames().length >= 500",
-    )?;
-    let measured = "raftworks.pause(); const f = raftworks.frames().slice(60).sort((a, b) => a - b); return [f[Math.floor(f.length / 2)], f[Math.floor(f.length * 0.99)], raftworks.state().messages.length, document.querySelectorAll('.crowd').length]";
+    // Frames are counted here: the page still knows those of the scenario before.
+    browser.run("return (async () => { for (let n = 0; n < 600; n++) await new Promise(requestAnimationFrame) })()")?;
+    let measured = "raftworks.pause(); const f = raftworks.frames().slice(-500).sort((a, b) => a - b); return [f[Math.floor(f.length / 2)], f[Math.floor(f.length * 0.99)], raftworks.state().messages.length, document.querySelectorAll('.crowd').length]";
     let measured = browser.run(measured)?;
     let number = |n: usize| measured[n].as_f64().unwrap_or_default();
     let drawn = match number(3) {
