@@ -214,7 +214,7 @@ impl Durability {
         if id == self.durable.next()
             && let Some(oldest) = self.pending.pop_front()
         {
-            self.count(oldest);
+            self.mark_durable(oldest);
         } else if let Some(pending) = self.place_of(id)?.and_then(|at| self.pending.get_mut(at)) {
             pending.done = true;
         }
@@ -236,11 +236,11 @@ impl Durability {
     fn move_forward(&mut self) {
         while let Some(&oldest) = self.pending.front().filter(|pending| pending.done) {
             self.pending.pop_front();
-            self.count(oldest);
+            self.mark_durable(oldest);
         }
     }
 
-    fn count(&mut self, oldest: Pending) {
+    fn mark_durable(&mut self, oldest: Pending) {
         self.stable = self.stable.max(oldest.log).max(oldest.installs);
         self.durable = self.durable.next();
     }

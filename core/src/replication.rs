@@ -458,7 +458,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     fn count_as_committed(&mut self, index: Index) {
-        // Where nothing is left, nothing needs to be counted.
+        // With the whole log committed, no uncommitted bytes remain: subtract them all.
         let bytes = if index == self.log.last().index {
             u64::MAX
         } else {

@@ -1,4 +1,4 @@
-//! Everything that CI runs, in steps, the quickest first.
+//! Everything that CI runs, in steps: two groups side by side, then the rest.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -19,6 +19,7 @@ pub(crate) struct Step {
     pub(crate) run: fn() -> Outcome,
 }
 
+/// Lints and native tests.
 const FIRST: [Step; 5] = [
     Step {
         name: "check",
@@ -47,7 +48,7 @@ const FIRST: [Step; 5] = [
     },
 ];
 
-/// What mostly keeps one core busy, or none. It is done meanwhile.
+/// Builds that use one core most of the time. They run at the same time as [`FIRST`].
 const BESIDE: [Step; 2] = [
     Step {
         name: "build",
@@ -61,7 +62,7 @@ const BESIDE: [Step; 2] = [
     },
 ];
 
-/// What needs both, or the machine to itself.
+/// Steps that need the results of both groups, or the machine to themselves.
 const LAST: [Step; 7] = [
     Step {
         name: "site",

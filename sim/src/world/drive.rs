@@ -1,5 +1,5 @@
-//! What happens inside a server: messages arrive, deadlines pass, writes
-//! finish; and what comes out is put on disks and links.
+//! What happens inside a server: deadlines pass and writes finish; what comes out
+//! goes to its disk, to its state machine, or to `network`.
 
 use std::ops::Range;
 use std::sync::Arc;
