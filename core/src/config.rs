@@ -165,7 +165,8 @@ pub struct Config {
     ///
     /// Default: 16, which is 1 MiB.
     pub max_snapshot_parts_in_flight: u32,
-    /// The most followers that receive a snapshot at one time.
+    /// The most followers that receive a snapshot at one time. Others wait, and the one that
+    /// has waited longest is next.
     ///
     /// Default: 2.
     pub max_snapshots_in_flight: u32,

@@ -1,4 +1,4 @@
-//! A snapshot on its way, in parts: which of them have left, and which are there.
+//! A snapshot on its way, in parts: whose turn it is, which parts have left, and which are there.
 //!
 //! Several parts are under way at one time. The leader repeats the oldest one that has
 //! no answer with each heartbeat; the follower keeps what comes too early, so that one
@@ -10,8 +10,45 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::config::Config;
+use crate::progress::{Mode, Progress};
 use crate::snapshot::Snapshot;
-use crate::types::Round;
+use crate::types::{Round, ServerId, Time};
+
+/// The followers that need a snapshot. A turn is kept for the one that has waited longest:
+/// otherwise a follower that needs the next snapshot as soon as it has one is served for ever.
+#[derive(Clone, Copy, Default, Debug)]
+pub(crate) struct Line {
+    under_way: u32,
+    next: Option<(Time, ServerId)>,
+}
+
+impl Line {
+    pub(crate) fn of<'a>(followers: impl Iterator<Item = &'a Progress>) -> Line {
+        let mut line = Line::default();
+        for follower in followers {
+            if follower.mode() == Mode::Snapshot {
+                line.under_way = line.under_way.saturating_add(1);
+            } else if let Some(since) = follower.in_line_since()
+                && line.next.is_none_or(|(first, _)| since < first)
+            {
+                line.next = Some((since, follower.id()));
+            }
+        }
+        line
+    }
+
+    /// How many snapshots come before one for this follower.
+    pub(crate) fn before(self, follower: ServerId) -> u32 {
+        let is_kept = self.next.is_some_and(|(_, next)| next != follower);
+        self.under_way.saturating_add(u32::from(is_kept))
+    }
+
+    /// A snapshot for this follower begins.
+    pub(crate) fn begin(&mut self, follower: ServerId) {
+        self.under_way = self.under_way.saturating_add(1);
+        self.next.take_if(|(_, next)| *next == follower);
+    }
+}
 
 /// How much of a snapshot one follower may leave unanswered.
 #[derive(Clone, Copy, Debug)]

@@ -59,6 +59,8 @@ pub struct Progress {
     /// In `Probe`: it needs a snapshot and waits for its turn. Answers to
     /// heartbeats say nothing about its log.
     queued: bool,
+    /// When it first had to wait for its turn.
+    in_line_since: Option<Time>,
     /// The last index and the bytes of each message with entries that is not
     /// answered.
     in_flight: VecDeque<(Index, u64)>,
@@ -116,6 +118,7 @@ impl Progress {
             waiting: false,
             heartbeat: false,
             queued: false,
+            in_line_since: None,
             in_flight: VecDeque::new(),
             bytes_in_flight: 0,
             last_heard: now,
@@ -290,6 +293,7 @@ impl Progress {
         }
         self.mode = Mode::Replicate;
         self.waiting = false;
+        self.in_line_since = None;
         self.snapshot = None;
         debug_assert!(self.next_index > self.match_index, "next is beyond match");
         news
@@ -376,10 +380,17 @@ impl Progress {
     }
 
     /// It needs a snapshot, but others come first: until the next heartbeat there
-    /// is nothing for it.
-    pub(crate) fn wait_for_turn(&mut self) {
+    /// is nothing for it. It keeps its place in line.
+    pub(crate) fn wait_for_turn(&mut self, now: Time) {
+        let since = self.in_line_since.unwrap_or(now);
         self.start_over(Mode::Probe);
         self.queued = true;
+        self.in_line_since = Some(since);
+    }
+
+    /// Since when it waits for a snapshot, if it does.
+    pub(crate) fn in_line_since(&self) -> Option<Time> {
+        self.in_line_since
     }
 
     /// So many bytes of the snapshot have arrived, by an answer to a message of
@@ -399,6 +410,7 @@ impl Progress {
         self.mode = mode;
         self.waiting = false;
         self.queued = false;
+        self.in_line_since = None;
         self.snapshot = None;
         self.in_flight.clear();
         self.bytes_in_flight = 0;

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use crate::entry::{Command, Entry, Payload};
 use crate::message::Body;
 use crate::note::{CommitReason, Note, Observer, StepDownReason};
+use crate::parts::Line;
 use crate::progress::{Mode, Progress, Retreat, Window};
 use crate::refusal::ProposeRefusal;
 use crate::role::RoleState;
@@ -22,7 +23,7 @@ struct Turn {
     window: Window,
     round: Round,
     to_witness: bool,
-    /// How many snapshots are under way.
+    /// How many snapshots come before one for this follower.
     snapshots: u32,
 }
 
@@ -131,7 +132,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         // Taken out while messages are made, since those need the whole server.
         let mut taken = core::mem::take(&mut leader.followers);
         let mut sent = false;
-        let mut snapshots = self.count_snapshots(&taken);
+        let mut line = self.snapshot_line(&taken);
         for follower in &mut taken {
             let witness = |_: &Index| self.configurations.is_witness(self.commit, follower.id());
             let to_witness = for_witnesses.filter(witness);
@@ -140,7 +141,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 window,
                 round,
                 to_witness: to_witness.is_some(),
-                snapshots,
+                snapshots: line.before(follower.id()),
             };
             let was = follower.mode();
             // Each message takes a place in the window, so this ends.
@@ -148,8 +149,9 @@ impl<C: Command, O: Observer> Server<C, O> {
                 sent = true;
                 self.send_to(follower, turn);
             }
-            let begins = was != Mode::Snapshot && follower.mode() == Mode::Snapshot;
-            snapshots = snapshots.saturating_add(u32::from(begins));
+            if was != Mode::Snapshot && follower.mode() == Mode::Snapshot {
+                line.begin(follower.id());
+            }
         }
         if let RoleState::Leader(leader) = &mut self.role {
             leader.followers = taken;
@@ -172,13 +174,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         known.unwrap_or_default()
     }
 
-    /// How many snapshots are under way. One that nobody answers takes no turn
-    /// from another follower.
-    fn count_snapshots(&self, followers: &[Progress]) -> u32 {
+    /// Who gets a snapshot, and who is next. A follower that does not answer takes no turn
+    /// from another one.
+    fn snapshot_line(&self, followers: &[Progress]) -> Line {
         let patience = self.config.election_timeout_max_us;
-        let is_alive = |f: &&Progress| f.last_heard().after_us(patience) > self.now;
-        let sending = followers.iter().filter(|f| f.mode() == Mode::Snapshot);
-        sending.filter(is_alive).count() as u32
+        let behind = followers.iter().filter(|f| f.mode() != Mode::Replicate);
+        Line::of(behind.filter(|f| f.last_heard().after_us(patience) > self.now))
     }
 
     fn send_to(&mut self, follower: &mut Progress, turn: Turn) {

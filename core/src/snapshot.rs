@@ -172,7 +172,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             };
             if busy >= self.config.max_snapshots_in_flight {
                 // It must not time out while it waits for its turn.
-                follower.wait_for_turn();
+                follower.wait_for_turn(self.now);
                 return self.send_bare_heartbeat(follower, round);
             }
             self.note(Note::SnapshotStarted {

@@ -52,6 +52,7 @@ comes_out! {
     reads_are_answered_after_a_handover_that_failed: "lease-reads-after-a-failed-handover",
     steps_repeat_and_bring_along_what_follows: "crash-again-and-again",
     a_witness_that_is_removed_is_not_ahead_of_all_who_can_lead: "removed-witness-outlives-the-log",
+    followers_that_need_a_snapshot_take_turns: "waits-for-its-snapshot",
 }
 
 #[test]

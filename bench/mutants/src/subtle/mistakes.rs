@@ -235,8 +235,8 @@ pub const MISTAKES: [Mistake; 28] = [
         name: "dead-follower-keeps-its-turn",
         what: "A follower that is dead keeps others from getting a snapshot.",
         file: "replication",
-        right: "sending.filter(is_alive).count() as u32",
-        wrong: "sending.count() as u32",
+        right: "Line::of(behind.filter(|f| f.last_heard().after_us(patience) > self.now))",
+        wrong: "Line::of(behind)",
         harmless: None,
     },
     Mistake {
