@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use raftworks_sim::liveness::Demand;
 use raftworks_sim::scenario::{Judge, Order, When};
 use raftworks_sim::shrink::{Shrinker, Target};
 use raftworks_sim::swarm::{self, Profile};
@@ -278,4 +279,19 @@ fn a_client_beside_a_server_goes_along() {
         "{}",
         small.best()
     );
+}
+
+/// Without leases this client would never get an answer, which is another failure.
+#[test]
+fn a_cluster_that_does_not_recover_goes_on_missing_the_same() {
+    let text = "servers 3\nuntil 20s\noption lease drift 1%\nrule next-moves-back off\n\
+                client pause 20ms reads 50% lease\n\
+                at 0s isolate 3\nat 1s crash leader\nat 1100ms restart down\nat 2s settle\n";
+    let (scenario, target) = broken(text);
+    let mut shrinker = Shrinker::new(&scenario, scenario.seed, target).expect("it fails");
+    assert_eq!(shrinker.found().missed, Some(Demand::Convergence));
+    while !shrinker.step(100) {}
+    let best = shrinker.best();
+    assert_eq!(shrinker.found().missed, Some(Demand::Convergence), "{best}");
+    assert!(shrinker.kept() > 0);
 }

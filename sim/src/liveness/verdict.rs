@@ -144,7 +144,13 @@ pub struct Verdict {
 impl Verdict {
     /// Whether everything that was demanded came.
     pub fn holds(&self) -> bool {
-        self.outcomes.iter().all(|outcome| outcome.met_at.is_some())
+        self.missed().is_none()
+    }
+
+    /// The demand that was not met.
+    pub fn missed(&self) -> Option<&Outcome> {
+        let mut outcomes = self.outcomes.iter();
+        outcomes.find(|outcome| outcome.met_at.is_none())
     }
 }
 
@@ -157,11 +163,7 @@ impl fmt::Display for Verdict {
             core.join(" "),
             Us(self.since.0)
         )?;
-        match self
-            .outcomes
-            .iter()
-            .find(|outcome| outcome.met_at.is_none())
-        {
+        match self.missed() {
             None if !self.promised => f.write_str("nothing is promised with these settings"),
             None => f.write_str("they recovered"),
             Some(failed) => {

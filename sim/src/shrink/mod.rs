@@ -18,7 +18,9 @@ mod times;
 
 use std::sync::Arc;
 
+use crate::client::ReadMode;
 use crate::scenario::{Condition, Expectation, Scenario, Timing};
+use crate::workload::ClientSettings;
 
 use self::passes::{Next, PASSES};
 pub use self::target::{Found, Target};
@@ -155,10 +157,14 @@ impl Shrinker {
         let Ok(candidate) = Scenario::parse(&candidate.to_string()) else {
             return false;
         };
+        if self.found.missed.is_some() && reads_in_vain(&candidate) && !reads_in_vain(&self.best) {
+            return false;
+        }
         self.runs += 1;
         let most = self.found.event.saturating_mul(MOST_TIMES_EVENTS) + MORE_EVENTS;
         let candidate = Arc::new(candidate);
-        let Some(found) = self.target.find_in(&candidate, most) else {
+        let found = self.target.find_in(&candidate, most);
+        let Some(found) = found.filter(|found| found.missed == self.found.missed) else {
             return false;
         };
         self.best = candidate;
@@ -167,4 +173,12 @@ impl Shrinker {
         self.kept += 1;
         true
     }
+}
+
+/// Whether a client reads by a lease that no server has. It never gets an answer, which would
+/// take the place of whatever kept the cluster from recovering.
+fn reads_in_vain(scenario: &Scenario) -> bool {
+    let cluster = &scenario.cluster;
+    let by_lease = |client: &ClientSettings| client.read_mode == ReadMode::Lease;
+    cluster.options.lease_drift_ppm.is_none() && cluster.clients.iter().any(by_lease)
 }

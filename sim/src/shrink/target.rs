@@ -7,7 +7,7 @@ use raftworks_core::Time;
 use crate::action::Action;
 use crate::check::{PROPERTIES, Property};
 use crate::finding::Finding;
-use crate::liveness;
+use crate::liveness::{self, Demand};
 use crate::scenario::{Scenario, Step};
 use crate::swarm::{self, Outcome};
 use crate::world::World;
@@ -34,6 +34,8 @@ pub struct Found {
     pub time: Time,
     /// What was seen.
     pub detail: String,
+    /// What a healed core did not get in time, where that is what went wrong.
+    pub missed: Option<Demand>,
 }
 
 impl Target {
@@ -141,6 +143,7 @@ impl Target {
                 event: violation.event,
                 time: violation.time,
                 detail: violation.to_string(),
+                missed: None,
             });
         }
         let finding = world
@@ -150,6 +153,7 @@ impl Target {
             event: world.events(),
             time: world.now(),
             detail: finding.to_string(),
+            missed: None,
         })
     }
 }
@@ -166,5 +170,6 @@ fn not_recovered(scenario: &Arc<Scenario>, seed: u64) -> Option<Found> {
         event: outcome.events,
         time: outcome.time,
         detail: verdict.to_string(),
+        missed: verdict.missed().map(|outcome| outcome.demand),
     })
 }
