@@ -287,6 +287,11 @@ pub fn plays(fragment: &str) -> bool {
 /// What an address says of a page that is shown as a lecture.
 pub const LECTURE: &str = "&lecture=1";
 
+/// Whether an address says that, wherever in it.
+pub fn is_lecture(fragment: &str) -> bool {
+    pairs(fragment).is_ok_and(|pairs| value(&pairs, "lecture") == Some("1"))
+}
+
 /// The same run from its beginning on, playing. In *Learn*, the reader does themselves what the
 /// chapter asks for.
 pub fn from_start(room: Room, link: Link) -> String {
@@ -442,6 +447,12 @@ mod tests {
         ] {
             assert!(!names_room_alone(other), "{other}");
         }
+    }
+
+    #[test]
+    fn a_lecture_is_a_parameter_like_any_other() {
+        assert!(is_lecture("lecture=1&room=learn") && is_lecture(&format!("v=2{LECTURE}")));
+        assert!(!is_lecture("v=2&lecture=10") && !is_lecture("v=2"));
     }
 
     proptest! {

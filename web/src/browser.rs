@@ -26,7 +26,9 @@ pub use focus::{
     let_go_of_buttons, type_ahead, typed_ahead, unless_typed,
 };
 pub use gloo_events::EventListener as Listener;
-pub use storage::{BRANCHES, CHAPTER, forget, load, load_for_session, store, store_for_session};
+pub use storage::{
+    BRANCHES, CHAPTER, UNDONE, forget, load, load_for_session, store, store_for_session,
+};
 pub use turns::{Timer, Turns, soon};
 pub use workers::Workers;
 

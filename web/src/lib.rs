@@ -89,8 +89,11 @@ fn open_first(mode: Mode, player: &Player) -> Result<Page, String> {
         if let Some(branches) = browser::load_for_session(browser::BRANCHES) {
             player.restore_branches(&branches);
         }
+        if let Some(undone) = browser::load_for_session(browser::UNDONE) {
+            player.restore_undone(&undone);
+        }
         let mut page = in_room(room).after(&lab_query);
-        page.is_lecture = fragment.contains(link::LECTURE);
+        page.is_lecture = link::is_lecture(&fragment);
         return Ok(page);
     }
     rooms::learn::enter(player, Room::Learn);

@@ -11,7 +11,7 @@ use raftworks_view::page::{Change, Page, Room};
 use raftworks_view::threats::Tested;
 use yew::prelude::*;
 
-use crate::browser::{self, BRANCHES, Listener, Turns};
+use crate::browser::{self, BRANCHES, Listener, Turns, UNDONE};
 use crate::player::{Notice, Pace, Player};
 use crate::rooms::lazy::Lazy;
 use crate::rooms::learn;
@@ -84,7 +84,7 @@ pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
                     Ok(()) => {
                         let (room, lab_query) = place_in(&fragment);
                         let was_lecture = place.borrow().page.is_lecture;
-                        if fragment.contains(link::LECTURE) != was_lecture {
+                        if link::is_lecture(&fragment) != was_lecture {
                             run.emit(Command::Page(Change::Lecture));
                         }
                         run.emit(Command::Page(Change::Room(room)));
@@ -93,9 +93,10 @@ pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
                     Err(refused) => player.notify(refused),
                 }
             };
-            // An address has no room for other branches.
+            // An address has no room for other branches, or for what was undone.
             let left = move |_: &web_sys::Event| {
                 browser::store_for_session(BRANCHES, kept.save_branches().as_deref());
+                browser::store_for_session(UNDONE, kept.save_undone().as_deref());
             };
             let listeners = browser::window().map(|window| {
                 let follow = Listener::new(&window, "hashchange", follow);

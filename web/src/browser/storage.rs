@@ -31,6 +31,8 @@ pub fn load(name: &str) -> Option<String> {
 
 /// The branches of the run that was played when the page was left.
 pub const BRANCHES: &str = "raftworks-branches";
+/// What could be redone in it.
+pub const UNDONE: &str = "raftworks-undone";
 
 fn window_storage() -> Option<web_sys::Storage> {
     window()?.session_storage().ok().flatten()

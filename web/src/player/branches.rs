@@ -8,7 +8,7 @@ use raftworks_sim::{Action, Run, Scenario, Time};
 
 use super::Player;
 use raftworks_view::controls::SetupChange;
-use raftworks_view::link::{Link, Source};
+use raftworks_view::link::{self, Link, Source};
 use raftworks_view::scenarios::ScenarioFile;
 use raftworks_view::tree::{Branch, SavedRun, Tree};
 use raftworks_view::verdicts::{Recovery, RecoveryEnd, recovery};
@@ -83,9 +83,7 @@ impl Player {
         let playing = self.stored(&self.0.run.borrow());
         let taken = self.0.tree.borrow_mut().switch(id, playing);
         if let Ok(taken) = taken {
-            self.next_generation();
-            *self.0.run.borrow_mut() = taken.run;
-            *self.0.source.borrow_mut() = taken.source;
+            self.play_instead(taken);
             self.seek_time(now);
         }
     }
@@ -131,9 +129,10 @@ impl Player {
         let stored = self.stored(&run);
         drop(run);
         self.0.tree.borrow_mut().fork(name, 0, stored);
-        self.next_generation();
-        *self.0.run.borrow_mut() = varied;
-        *self.0.source.borrow_mut() = source;
+        self.play_instead(SavedRun {
+            run: varied,
+            source,
+        });
         self.seek_time(now);
     }
 
@@ -158,9 +157,7 @@ impl Player {
         let taken = self.0.tree.borrow_mut().switch(fork.of, playing);
         if let Ok(taken) = taken {
             self.0.tree.borrow_mut().remove(left);
-            self.next_generation();
-            *self.0.run.borrow_mut() = taken.run;
-            *self.0.source.borrow_mut() = taken.source;
+            self.play_instead(taken);
             self.0.reading.forget();
             self.follow_run();
         }
@@ -187,11 +184,9 @@ impl Player {
             .tree
             .borrow_mut()
             .fork(shorten(name.to_owned()), 0, stored);
-        self.next_generation();
-        *self.0.source.borrow_mut() = source;
-        *self.0.run.borrow_mut() = Run::new(Arc::new(scenario), seed).with_outline();
+        let run = Run::new(Arc::new(scenario), seed).with_outline();
+        self.play_instead(SavedRun { run, source });
         self.0.questions.forget();
-        self.0.undone.borrow_mut().clear();
         self.0.reading.forget();
         self.follow_run();
     }
@@ -259,6 +254,35 @@ impl Player {
         self.pause();
         self.follow_run();
         self.read_anew();
+    }
+
+    /// What can be redone, for when the page is loaded anew: the link to the run that has it all.
+    pub fn save_undone(&self) -> Option<String> {
+        let undone = self.0.undone.borrow();
+        let mut whole = self.with(|run, _| Link::to(run, self.0.source.borrow().clone(), 0));
+        whole.actions.extend(undone.iter().rev().cloned());
+        (!undone.is_empty()).then(|| link::encode(&whole))
+    }
+
+    /// Can redo that again, if it was undone in the run that is played.
+    pub fn restore_undone(&self, saved: &str) {
+        let (Ok(whole), run) = (link::decode(saved), self.0.run.borrow()) else {
+            return;
+        };
+        if whole.source == *self.0.source.borrow()
+            && whole.seed == run.seed()
+            && let Some(undone) = whole.actions.strip_prefix(run.actions())
+        {
+            *self.0.undone.borrow_mut() = undone.iter().rev().cloned().collect();
+        }
+    }
+
+    /// Another run is played from now on. What was undone in the one before is no part of it.
+    fn play_instead(&self, SavedRun { run, source }: SavedRun) {
+        self.next_generation();
+        *self.0.run.borrow_mut() = run;
+        *self.0.source.borrow_mut() = source;
+        self.0.undone.borrow_mut().clear();
     }
 
     /// A player of another branch that has no frames of its own: it goes where
@@ -354,12 +378,45 @@ mod tests {
         assert_eq!(player.with(|run, _| run.moment()), 0);
     }
 
+    fn link(player: &Player) -> String {
+        let at = player.head().time_us;
+        player.with(|run, _| encode(&Link::to(run, Source::Text(TEXT.to_owned()), at)))
+    }
+
+    #[test]
+    fn what_was_undone_is_redone_after_loading_anew_and_in_no_other_run() {
+        let player = player();
+        for action in ["crash 1", "crash 2", "restart 1"] {
+            player.act(parse_action(action).unwrap());
+        }
+        let done = digest(&player);
+        player.undo();
+        player.undo();
+        let saved = player.save_undone().unwrap();
+        let anew = Player::new();
+        anew.open_link(&link(&player)).unwrap();
+        anew.restore_undone(&saved);
+        anew.redo();
+        anew.redo();
+        assert_eq!((digest(&anew), anew.save_undone()), (done, None));
+        anew.restart(Some(77));
+        anew.restore_undone(&saved);
+        assert_eq!(anew.save_undone(), None);
+    }
+
+    #[test]
+    fn another_branch_has_nothing_to_redo() {
+        let player = player();
+        player.seek_time(1_000_000);
+        player.act(parse_action("crash 1").unwrap());
+        player.undo();
+        player.switch_branch(0);
+        player.redo();
+        assert_eq!(player.with(|run, _| run.actions().len()), 0);
+    }
+
     #[test]
     fn going_back_and_loading_anew_lose_no_branch() {
-        let link = |player: &Player| {
-            let at = player.head().time_us;
-            player.with(|run, _| encode(&Link::to(run, Source::Text(TEXT.to_owned()), at)))
-        };
         let player = player();
         let before = link(&player);
         player.act(parse_action("crash 1").unwrap());
