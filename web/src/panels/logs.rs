@@ -76,10 +76,17 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
             }
         })
     };
-    let pointed = |place: Option<Place>| {
-        let hovered = hovered.clone();
-        Callback::from(move |_: MouseEvent| hovered.set(place))
+    // One listener for all cells: hundreds would be renewed several times a second.
+    let to_cell = |state: &UseStateHandle<Option<Place>>, cells: &'static str| {
+        let state = state.setter();
+        Callback::from(move |event: MouseEvent| {
+            if let Some(place) = place_of(&event, cells) {
+                state.set(Some(place));
+            }
+        })
     };
+    let (onmouseover, onclick) = (to_cell(&hovered, "td"), to_cell(&cursor, "td.entry"));
+    let onmouseleave = Callback::from(move |_: MouseEvent| hovered.set(None));
     html! {
         <section class="logs" data-part="logs" aria-label={words::stage().logs}>
             <div class="panel-head">
@@ -87,16 +94,26 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
                 <div class="window">{ window(&view, &first) }</div>
             </div>
             <div class="log-scroll" tabindex="0" role="group" aria-label={words::logs().grid} {onscroll} onwheel={wheel(&view, &first)}
-                onkeydown={keys(&view, &first, &cursor)} onmouseleave={pointed(None)}>
+                onkeydown={keys(&view, &first, &cursor)} {onmouseleave}>
                 <table>
                     <thead>{ head(&view) }</thead>
-                    <tbody>{ for view.rows.iter().enumerate().map(|(place, row)| draw_row(props, place, row, &hovered, &cursor)) }</tbody>
+                    <tbody {onmouseover} {onclick}>{ for view.rows.iter().enumerate().map(|(place, row)| draw_row(props, place, row, *cursor)) }</tbody>
                 </table>
             </div>
             { samples(|class| class == MARK) }
             { draw_journey(&props.player, told.as_ref().as_ref()) }
         </section>
     }
+}
+
+/// Where in the table something happened, if in one of these cells.
+fn place_of(event: &MouseEvent, cells: &str) -> Option<Place> {
+    let cell = event.target_dyn_into::<Element>()?.closest(cells).ok()??;
+    let row = cell.parent_element()?.get_attribute("data-row")?;
+    Some((
+        row.parse().ok()?,
+        cell.get_attribute("data-index")?.parse().ok()?,
+    ))
 }
 
 /// The buttons that move the window.
@@ -173,13 +190,7 @@ fn head(view: &LogsView) -> Html {
     }
 }
 
-fn draw_row(
-    props: &LogsProps,
-    place: usize,
-    row: &RowView,
-    hovered: &UseStateHandle<Option<Place>>,
-    cursor: &UseStateHandle<Option<Place>>,
-) -> Html {
+fn draw_row(props: &LogsProps, place: usize, row: &RowView, cursor: Option<Place>) -> Html {
     let selection = Selection::Server(row.id);
     let of = Pointed::lane(lane_of(row.id));
     let onclick = props.select.reform(move |_: MouseEvent| selection);
@@ -187,20 +198,9 @@ fn draw_row(
         (!row.up).then_some("down"),
         (props.selection == selection).then_some("selected")
     );
-    let draw = |it: &CellView| {
-        let here = Some((place, it.index));
-        let point = {
-            let hovered = hovered.clone();
-            Callback::from(move |_: MouseEvent| hovered.set(here))
-        };
-        let pin = {
-            let cursor = cursor.clone();
-            Callback::from(move |_: MouseEvent| cursor.set(here))
-        };
-        cell(it, of, **cursor == here, point, pin)
-    };
+    let draw = |it: &CellView| cell(it, of, cursor == Some((place, it.index)));
     html! {
-        <tr key={row.id.0.to_string()} {class}>
+        <tr key={row.id.0.to_string()} {class} data-row={place.to_string()}>
             <th key="who" class="who" scope="row" data-of={of.to_string()}>
                 <button type="button" class="bare" title={row.title.clone()} {onclick}>
                     <b>{ format!("S{}", row.id) }</b>{ " " }<span>{ row.role }</span><span class="hidden">{ &row.title }</span>
@@ -211,13 +211,7 @@ fn draw_row(
     }
 }
 
-fn cell(
-    cell: &CellView,
-    row: Pointed,
-    chosen: bool,
-    onmouseenter: Callback<MouseEvent>,
-    onclick: Callback<MouseEvent>,
-) -> Html {
+fn cell(cell: &CellView, row: Pointed, chosen: bool) -> Html {
     let marks = classes!(
         cell.is_match.then_some("match"),
         cell.is_next.then_some("next"),
@@ -231,7 +225,7 @@ fn cell(
         } else {
             ("gap", "")
         };
-        return html! { <td key={cell.index} class={classes!(class, marks)} {title} {onmouseenter}><span></span></td> };
+        return html! { <td key={cell.index} class={classes!(class, marks)} {title} data-index={cell.index.to_string()}><span></span></td> };
     };
     let class = classes!(
         "entry",
@@ -248,7 +242,7 @@ fn cell(
     );
     let of = row.with(cell.index, cell.index).to_string();
     html! {
-        <td key={cell.index} {class} title={entry.title.clone()} data-index={cell.index.to_string()} data-of={of} {onmouseenter} {onclick}><span>{ entry.term }</span></td>
+        <td key={cell.index} {class} title={entry.title.clone()} data-index={cell.index.to_string()} data-of={of}><span>{ entry.term }</span></td>
     }
 }
 
