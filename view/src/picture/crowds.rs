@@ -1,10 +1,10 @@
 //! More messages on their way than anybody can tell apart: those of one direction are
 //! drawn as one, with their number.
 
-use std::collections::BTreeMap;
+use raftworks_sim::{Address, Flight, MessageId, Term, World};
 
-use raftworks_sim::{Address, Flight, World};
-
+use super::svg::{Anchor, Drawing};
+use super::{Layout, Moves, Part, Point};
 use crate::pointed::Pointed;
 use crate::{Selection, term_class, words};
 
@@ -14,21 +14,14 @@ pub(super) const MOST_MESSAGES: usize = 250;
 /// The two ends, the sender first.
 pub(super) type Ends = (Address, Address);
 
-/// All messages of one direction.
-#[derive(Clone, PartialEq, Debug)]
+/// All messages of one direction, as they are drawn.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct CrowdView {
-    /// From where to where.
-    pub(super) ends: Ends,
-    /// How many they are.
-    pub(super) count: usize,
-    /// The class that colours them: that of the latest term.
-    pub(super) term_class: String,
-    /// For those who hear the page.
-    pub(super) name: String,
-    /// The link, or the client.
-    pub(super) selection: Selection,
-    /// The two ends.
-    pub(super) of: Pointed,
+    ends: Ends,
+    count: usize,
+    /// The latest of their terms.
+    term: Term,
+    of: Pointed,
 }
 
 /// Whether there are so many messages.
@@ -36,43 +29,66 @@ pub(super) fn is_crowded(world: &World) -> bool {
     world.flights().nth(MOST_MESSAGES).is_some()
 }
 
-fn ends(flight: &Flight) -> Ends {
-    (flight.id.from, flight.id.to)
-}
-
-/// The messages of each direction, in the order of their ends.
-pub(super) fn crowds(world: &World) -> Vec<CrowdView> {
+/// The messages of each direction in which there are any, in the order of their ends.
+pub(super) fn by_direction(world: &World) -> impl Iterator<Item = (Ends, Vec<&Flight>)> {
     let servers = world.hosts().len();
-    let mut all: BTreeMap<Ends, (usize, &Flight)> = BTreeMap::new();
+    let lanes = servers + world.clients().len();
+    let lane = |end| match end {
+        Address::Server(id) => crate::diagram::lane_of(id),
+        Address::Client(id) => servers + id.0 as usize,
+    };
+    let mut all = vec![Vec::new(); lanes * lanes];
     for flight in world.flights() {
-        let (count, latest) = all.entry(ends(flight)).or_insert((0, flight));
-        *count += 1;
-        if flight.id.term > latest.id.term {
-            *latest = flight;
+        let MessageId { from, to, .. } = flight.id;
+        if let Some(direction) = all.get_mut(lane(from) * lanes + lane(to)) {
+            direction.push(flight);
         }
     }
-    let crowd = |(ends, (count, latest)): (Ends, (usize, &Flight))| {
-        let (selection, client) = match ends {
-            (Address::Server(a), Address::Server(b)) => {
-                (Selection::Link(a.min(b), a.max(b)), false)
-            }
-            (Address::Client(id), _) | (_, Address::Client(id)) => (Selection::Client(id.0), true),
-        };
-        let message = Selection::Message(latest.id);
-        CrowdView {
+    all.into_iter().filter_map(|flights| {
+        let MessageId { from, to, .. } = flights.first()?.id;
+        Some(((from, to), flights))
+    })
+}
+
+/// One for each direction.
+pub(super) fn crowds(world: &World) -> Vec<CrowdView> {
+    let crowd = |(ends, flights): (Ends, Vec<&Flight>)| {
+        let latest = flights.iter().max_by_key(|flight| flight.id.term)?.id;
+        Some(CrowdView {
             ends,
-            count,
-            term_class: if client {
-                "of-client".to_owned()
-            } else {
-                term_class(latest.id.term)
-            },
-            name: words::crowd(count, ends),
-            selection,
-            of: Pointed::selection(message, servers).unwrap_or_default(),
-        }
+            count: flights.len(),
+            term: latest.term,
+            of: Pointed::selection(Selection::Message(latest), world.hosts().len())?,
+        })
     };
-    all.into_iter().map(crowd).collect()
+    by_direction(world).filter_map(crowd).collect()
+}
+
+impl CrowdView {
+    pub(super) fn draw(&self, layout: &Layout) -> Part {
+        let (selection, colour) = match self.ends {
+            (Address::Server(a), Address::Server(b)) => {
+                (Selection::Link(a.min(b), a.max(b)), term_class(self.term))
+            }
+            (Address::Client(id), _) | (_, Address::Client(id)) => {
+                (Selection::Client(id.0), "of-client".to_owned())
+            }
+        };
+        let mut drawing = Drawing::default();
+        let size = 13.0 * layout.scale.max(0.85);
+        drawing.circle("body", Point::default(), size, None);
+        let below = Point::default().plus(0.0, size * 0.36);
+        drawing.text("sign", below, 12.0, Anchor::Middle, self.count);
+        Part {
+            key: words::crowd(0, self.ends),
+            class: ["message crowd ", &colour].concat(),
+            name: words::crowd(self.count, self.ends),
+            selection,
+            of: self.of.to_string(),
+            inside: drawing.into_text(),
+            moves: Moves::Crowd(self.ends),
+        }
+    }
 }
 
 #[cfg(test)]

@@ -126,7 +126,27 @@ impl Layout {
             layout.radius = 37.0 * scale;
             layout.place(servers);
         }
+        layout.fit_clients();
         layout
+    }
+
+    /// Clients stand one below the other in the upper left corner, down to the first server that
+    /// is in their way. The reader and one more are there in any case.
+    fn fit_clients(&mut self) {
+        let k = self.scale;
+        let reach = self.client(0).x + self.client_size() + (125.0 * k).max(115.0);
+        let is_in_the_way = |(at, side): &&(Point, Side)| match side {
+            Side::Left if self.has_labels => at.x - self.off() - self.tail() < reach,
+            _ => at.x - self.tail().max(2.0 * self.radius) < reach,
+        };
+        let tops = self
+            .servers
+            .iter()
+            .filter(is_in_the_way)
+            .map(|(at, _)| at.y);
+        let free = tops.fold(self.room.height, f64::min) - self.radius.max(24.0) - 16.0 * k;
+        let most = ((free / (62.0 * k)) as u32).max(2);
+        self.clients.end = self.clients.end.min(self.clients.start + most);
     }
 
     fn place(&mut self, count: usize) {
@@ -214,6 +234,15 @@ impl Layout {
         // Where many stand close together, it clears the next one, too.
         let radii = if self.labels_all() { 1.0 } else { 3.0 };
         radii * self.radius + 20.0 * self.scale
+    }
+
+    /// How far to the right the label above or below this place stands. Where many servers stand
+    /// close together, it leans away from the next one.
+    pub fn lean(&self, at: Point) -> f64 {
+        if self.labels_all() || self.narrow {
+            return 0.0;
+        }
+        (at.x - self.centre.x) / at.distance(self.centre).max(1.0) * self.tail()
     }
 
     /// How wide the end of a log is.
@@ -360,6 +389,17 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn no_client_stands_on_a_server_or_its_label() {
+        let room = Room {
+            width: 816.0,
+            height: 656.0,
+            ..Room::default()
+        };
+        let drawn = |servers| Layout::new(room, servers, 0..6).clients().len();
+        assert_eq!([3, 5, 9, 25].map(drawn), [4, 3, 2, 2]);
     }
 
     #[test]

@@ -3,39 +3,127 @@
 use std::borrow::Cow;
 
 use raftworks_sim::{
-    Answer, Body, Change, Fate, Flight, Invocation, MessageId, MessageKind, Packet,
+    Address, Answer, Body, Change, Fate, Flight, Host, Invocation, MessageId, MessageKind, Packet,
+    World,
 };
 
+use super::moving::way;
+use super::svg::{Anchor, Drawing};
+use super::{Layout, Look, Moves, Part, Point, Topic};
 use crate::pointed::Pointed;
-use crate::{term_class, words};
+use crate::{Selection, term_class, words};
 
 /// A message as it is drawn. Where it is changes with each frame.
 #[derive(Clone, PartialEq, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is drawn on its own")]
 pub(super) struct MessageView {
     /// Its name.
-    pub(super) id: MessageId,
+    id: MessageId,
     /// Whether it answers another one: then it is hollow.
-    pub(super) reply: bool,
+    reply: bool,
     /// What stands inside.
-    pub(super) sign: Cow<'static, str>,
+    sign: Cow<'static, str>,
     /// Heartbeats and their answers are small.
-    pub(super) small: bool,
+    small: bool,
     /// Whether it is between a client and a server.
-    pub(super) client: bool,
+    client: bool,
     /// Whether it will not arrive.
-    pub(super) doomed: bool,
+    doomed: bool,
     /// Whether it is held.
-    pub(super) held: bool,
+    held: bool,
     /// Whether an attacker made it, or changed it.
-    pub(super) forged: bool,
+    forged: bool,
+    /// Whether it has entries.
+    carries: bool,
+    /// Whether words beside it say what it is.
+    noted: bool,
+    /// Whether it is selected.
+    chosen: bool,
     /// Its ends, and what it carries.
-    pub(super) of: Pointed,
+    of: Pointed,
 }
 
 impl MessageView {
+    /// A filled circle for a request, a hollow one for an answer, with what it carries inside,
+    /// and behind it a tail that says where it comes from.
+    pub(super) fn draw(&self, layout: &Layout) -> Part {
+        let k = layout.scale.max(0.75);
+        let size = match (self.reply, self.sign.is_empty()) {
+            (_, true) => 7.0 * k,
+            (true, _) => 9.0 * k,
+            _ => 11.0 * k,
+        };
+        let [from, to] = way(layout, (self.id.from, self.id.to));
+        let length = from.distance(to).max(1.0);
+        let (ux, uy) = ((to.x - from.x) / length, (to.y - from.y) / length);
+        let back = |far: f64| Point {
+            x: -ux * far,
+            y: -uy * far,
+        };
+        let mut drawing = Drawing::default();
+        let tail = (44.0 * k).min(length * 0.4);
+        for (class, near, far) in [
+            ("tail a", 0.0, 0.4),
+            ("tail b", 0.4, 0.75),
+            ("tail c", 0.75, 1.0),
+        ] {
+            drawing.line(class, back(size + tail * near), back(size + tail * far));
+        }
+        drawing.circle("mark", Point::default(), size + 4.0, None);
+        drawing.circle("body", Point::default(), size, None);
+        if !self.sign.is_empty() {
+            let letter = (13.0 * k).max(11.0);
+            let below = Point {
+                x: 0.0,
+                y: letter * 0.35,
+            };
+            drawing.text("sign", below, letter, Anchor::Middle, &self.sign);
+        }
+        if self.noted && !layout.narrow {
+            // Over what it leaves behind, so that it is never below whom it comes to.
+            let across = layout.end(self.id.to).0.x - layout.end(self.id.from).0.x;
+            let (x, anchor) = if across < 0.0 {
+                (-size, Anchor::Start)
+            } else {
+                (size, Anchor::End)
+            };
+            let beside = Point {
+                x,
+                y: -size - 9.0 * k,
+            };
+            let words = words::picture().on_its_way;
+            drawing.text("note", beside, (14.0 * k).max(13.0), anchor, words);
+        }
+        Part {
+            key: self.id.to_string(),
+            class: self.class(),
+            name: self.name(),
+            selection: Selection::Message(self.id),
+            of: self.of.to_string(),
+            inside: drawing.into_text(),
+            moves: Moves::Message(self.id),
+        }
+    }
+
+    fn class(&self) -> String {
+        let mut class = ["message ", &self.term_class()].concat();
+        let states = [
+            (self.reply, " reply"),
+            (self.client, " of-a-client"),
+            (self.doomed, " doomed"),
+            (self.held, " held"),
+            (self.forged, " forged"),
+            (self.carries, " carries"),
+            (self.chosen, " chosen"),
+        ];
+        for (_, name) in states.into_iter().filter(|(so, _)| *so) {
+            class.push_str(name);
+        }
+        class
+    }
+
     /// For those who hear the page.
-    pub(super) fn name(&self) -> String {
+    fn name(&self) -> String {
         let mut name = words::message(self.id);
         if self.held {
             name.push_str(words::stage().held);
@@ -50,7 +138,7 @@ impl MessageView {
     }
 
     /// The class that colours it.
-    pub(super) fn term_class(&self) -> String {
+    fn term_class(&self) -> String {
         if self.client {
             "of-client".to_owned()
         } else {
@@ -59,8 +147,40 @@ impl MessageView {
     }
 }
 
-/// A message on its way.
-pub(super) fn message(flight: &Flight, servers: usize) -> MessageView {
+/// The messages on their way, but for those of clients that are not drawn.
+pub(super) fn messages(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<MessageView> {
+    let is_write = |flight: &&Flight| match flight.id.to {
+        Address::Server(id) => carries_entries(flight) && world.host(id).is_some_and(Host::is_up),
+        Address::Client(_) => false,
+    };
+    let noted = world.flights().find(is_write).map(|flight| flight.id);
+    let noted = noted.filter(|_| look.about == Some(Topic::Writes));
+    let is_drawn = |end: Address| match end {
+        Address::Server(_) => true,
+        Address::Client(id) => layout.clients().contains(&id.0),
+    };
+    let flights = world.flights();
+    let flights = flights.filter(|flight| is_drawn(flight.id.from) && is_drawn(flight.id.to));
+    let view = |flight: &Flight| MessageView {
+        noted: noted == Some(flight.id),
+        chosen: look.selection == Selection::Message(flight.id),
+        ..message(flight, world.hosts().len())
+    };
+    flights.map(view).collect()
+}
+
+fn carries_entries(flight: &Flight) -> bool {
+    match &flight.packet {
+        raftworks_sim::Packet::Raft(message) => match &message.body {
+            raftworks_sim::Body::AppendEntries { entries, .. } => !entries.is_empty(),
+            _ => false,
+        },
+        _ => false,
+    }
+}
+
+/// A message on its way, of which nothing is said.
+fn message(flight: &Flight, servers: usize) -> MessageView {
     let (sign, small) = sign(&flight.packet);
     let client = matches!(flight.id.kind, MessageKind::Request | MessageKind::Response);
     let doomed = flight.fate != Fate::Arrives;
@@ -73,6 +193,9 @@ pub(super) fn message(flight: &Flight, servers: usize) -> MessageView {
         doomed,
         held: flight.held_at.is_some(),
         forged: flight.trick.is_some(),
+        carries: carries_entries(flight),
+        noted: false,
+        chosen: false,
         of: Pointed::flight(flight, servers),
     }
 }

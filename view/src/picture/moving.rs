@@ -3,9 +3,11 @@
 
 use raftworks_sim::{Fate, Flight, Host, Time, World};
 
-use super::crowds::is_crowded;
+use super::crowds::{Ends, by_direction, is_crowded};
 use super::layout::Layout;
+use super::links::links;
 use super::svg::Point;
+use super::{Look, Moves, Part};
 use crate::Selection;
 
 /// When the picture is drawn, and whether its messages step instead of sliding.
@@ -27,24 +29,79 @@ impl Drawn {
     }
 }
 
-/// Where a message is at this time. With `steps` it does not slide: it is near the
-/// sender, then near the receiver.
+/// How a part that moves is drawn at some time.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Pose {
+    /// It is there, and so much of it can be seen, from 0 to 1.
+    At(Point, f64),
+    /// So much of its ring is left, from 0 to 1.
+    Ring(f64),
+}
+
+/// Everything that moves, at this time, in the order of the picture's parts.
+pub fn poses(world: &World, layout: &Layout, drawn: Drawn) -> Vec<(Moves, Pose)> {
+    let mut poses = Vec::new();
+    if is_crowded(world) {
+        for (ends, flights) in by_direction(world) {
+            let at = crowd_at(layout, ends, &flights, drawn);
+            poses.push((Moves::Crowd(ends), Pose::At(at, 1.0)));
+        }
+    } else {
+        for flight in world.flights() {
+            let at = message_at(layout, flight, drawn);
+            let opacity = message_opacity(flight, drawn.now_us);
+            poses.push((Moves::Message(flight.id), Pose::At(at, opacity)));
+        }
+    }
+    for host in world.hosts() {
+        let left = patience_left(world, host, drawn.now_us);
+        poses.push((Moves::Patience(host.id()), Pose::Ring(left)));
+    }
+    poses
+}
+
+/// Where one part is at this time, if it moves.
+pub fn place_of(world: &World, layout: &Layout, part: &Part, drawn: Drawn) -> Option<Point> {
+    match part.moves {
+        Moves::Message(id) => Some(message_at(layout, world.flight(id)?, drawn)),
+        Moves::Crowd(ends) => {
+            let (_, flights) = by_direction(world).find(|(other, _)| *other == ends)?;
+            Some(crowd_at(layout, ends, &flights, drawn))
+        }
+        Moves::Never | Moves::Patience(_) => None,
+    }
+}
+
+/// The middle of all messages of one direction.
+fn crowd_at(layout: &Layout, ends: Ends, flights: &[&Flight], drawn: Drawn) -> Point {
+    let sum: f64 = flights.iter().map(|flight| travelled(flight, drawn)).sum();
+    let [from, to] = way(layout, ends);
+    from.towards(to, sum / flights.len().max(1) as f64)
+}
+
+/// Where a message is at this time.
 pub fn message_at(layout: &Layout, flight: &Flight, drawn: Drawn) -> Point {
+    let [from, to] = way(layout, (flight.id.from, flight.id.to));
+    from.towards(to, travelled(flight, drawn))
+}
+
+/// How much of its way lies behind a message, from 0 to 1. With `steps` it does not slide: it is
+/// near the sender, then near the receiver.
+fn travelled(flight: &Flight, drawn: Drawn) -> f64 {
     let now = flight.held_at.map_or(drawn.now_us, |at| at.0);
     let whole = flight.arrives_at.0.saturating_sub(flight.sent_at.0).max(1) as f64;
     let gone = now.saturating_sub(flight.sent_at.0) as f64;
-    let mut part = (gone / whole).clamp(0.0, 1.0);
-    if drawn.steps {
-        part = if part < 0.5 { 0.3 } else { 0.7 };
+    match (gone / whole).clamp(0.0, 1.0) {
+        part if !drawn.steps => part,
+        ..0.5 => 0.3,
+        _ => 0.7,
     }
-    let [from, to] = way(layout, flight);
-    from.towards(to, part)
 }
 
 /// Where a message leaves and arrives: a little to the right of the straight line, so
 /// that requests and replies do not run into each other.
-pub(super) fn way(layout: &Layout, flight: &Flight) -> [Point; 2] {
-    let ((from, gap), (to, other_gap)) = (layout.end(flight.id.from), layout.end(flight.id.to));
+pub(super) fn way(layout: &Layout, (from, to): Ends) -> [Point; 2] {
+    let ((from, gap), (to, other_gap)) = (layout.end(from), layout.end(to));
     let length = from.distance(to).max(1.0);
     let aside = 4.0 * layout.scale / length;
     let (dx, dy) = (-(to.y - from.y) * aside, (to.x - from.x) * aside);
@@ -106,19 +163,13 @@ pub fn nearest(
         (far, Selection::Message(flight.id))
     });
     let things = servers.chain(clients).chain(messages);
-    least(things, reach).or_else(|| least(links(world, layout, at), reach))
-}
-
-fn links(world: &World, layout: &Layout, at: Point) -> impl Iterator<Item = (f64, Selection)> {
-    let hosts = world.hosts();
-    let pairs = hosts.iter().enumerate().flat_map(move |(place, a)| {
-        let others = hosts.iter().skip(place + 1);
-        others.map(move |b| (a.id(), b.id()))
-    });
-    pairs.map(move |(a, b)| {
+    let links = links(world, layout, &Look::default()).into_iter();
+    let links = links.map(|link| {
+        let (a, b) = link.ends;
         let (from, to) = (layout.server(a).0, layout.server(b).0);
         (from_line(at, from, to), Selection::Link(a, b))
-    })
+    });
+    least(things, reach).or_else(|| least(links, reach))
 }
 
 fn least(all: impl Iterator<Item = (f64, Selection)>, reach: f64) -> Option<Selection> {

@@ -5,7 +5,9 @@ use raftworks_sim::{Host, Index, Payload, Role, ServerId, World};
 
 use super::layout::{Layout, Side};
 use super::svg::{Anchor, Drawing, Point, halves, path_through};
-use super::{Look, Topic};
+use super::{Look, Moves, Topic};
+use crate::diagram::lane_of;
+use crate::pointed::Pointed;
 use crate::settings::{Part, governing, part, regressed};
 use crate::term_class;
 use crate::words;
@@ -34,14 +36,41 @@ impl Vote {
     }
 }
 
+/// All servers.
+pub(super) fn servers(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<super::Part> {
+    let lasts = world.hosts().iter();
+    let last = lasts.map(|host| host.server().log().last().index.0).max();
+    let one = |host| {
+        let shown = Shown {
+            world,
+            host,
+            layout,
+            look,
+            last: last.unwrap_or(0),
+        };
+        let (id, core) = (host.id(), host.server());
+        let log = (core.log().last().index, host.committed());
+        super::Part {
+            key: format!("server-{id}"),
+            class: shown.class(),
+            name: words::server_name(id, (core.role(), core.term()), &shown.role(), log),
+            selection: crate::Selection::Server(id),
+            of: Pointed::lane(lane_of(id)).to_string(),
+            inside: shown.draw(),
+            moves: Moves::Patience(id),
+        }
+    };
+    world.hosts().iter().map(one).collect()
+}
+
 /// What is drawn of a server, and how it is said.
-pub(super) struct Shown<'a> {
-    pub(super) world: &'a World,
-    pub(super) host: &'a Host,
-    pub(super) layout: &'a Layout,
-    pub(super) look: &'a Look<'a>,
+struct Shown<'a> {
+    world: &'a World,
+    host: &'a Host,
+    layout: &'a Layout,
+    look: &'a Look<'a>,
     /// The index of the last entry that any server has: all logs end in the same column.
-    pub(super) last: u64,
+    last: u64,
 }
 
 /// The votes that a candidate counts, in the order of the voters.
@@ -71,7 +100,7 @@ fn vote_travels(world: &World, voter: ServerId, candidate: &Host) -> bool {
 
 impl Shown<'_> {
     /// Its classes: what it is, and how it is marked.
-    pub(super) fn class(&self) -> String {
+    fn class(&self) -> String {
         let (host, id) = (self.host, self.host.id());
         let mut class = ["server ", &term_class(host.server().term())].concat();
         let part = governing(self.world).map_or(Part::Voter, |it| part(it, id));
@@ -115,7 +144,7 @@ impl Shown<'_> {
     }
 
     /// What it is, in a word or two.
-    pub(super) fn role(&self) -> String {
+    fn role(&self) -> String {
         let (host, core, words) = (self.host, self.host.server(), words::picture());
         if let Some(labels) = self.is_wrong() {
             return labels.to_owned();
@@ -151,7 +180,7 @@ impl Shown<'_> {
     }
 
     /// All of it.
-    pub(super) fn draw(&self) -> String {
+    fn draw(&self) -> String {
         let mut drawing = Drawing::default();
         let (at, side) = self.layout.server(self.host.id());
         self.body(&mut drawing, at);
@@ -241,6 +270,7 @@ impl Shown<'_> {
         } else {
             "role"
         };
+        let x = at.x + layout.lean(at);
         // The first line, the left edge of the second, and its top.
         let (line, anchor, from, top) = match side {
             Side::Right | Side::Left => {
@@ -261,7 +291,7 @@ impl Shown<'_> {
             Side::Above => {
                 let top = at.y - layout.radius - 14.0 - high;
                 let y = if has_second { top - 7.0 } else { top + high };
-                (Point { x: at.x, y }, Anchor::Middle, at.x - tail / 2.0, top)
+                (Point { x, y }, Anchor::Middle, x - tail / 2.0, top)
             }
             Side::Below => {
                 let top = at.y + layout.radius + 14.0;
@@ -270,7 +300,7 @@ impl Shown<'_> {
                 } else {
                     top + 12.0
                 };
-                (Point { x: at.x, y }, Anchor::Middle, at.x - tail / 2.0, top)
+                (Point { x, y }, Anchor::Middle, x - tail / 2.0, top)
             }
         };
         let role = self.role();

@@ -12,18 +12,16 @@ pub(super) fn sides(world: &World) -> Vec<u64> {
         let cut = |from, to| world.link(from, to).is_none_or(|link| link.cut);
         !cut(a, b) && !cut(b, a)
     };
-    for _ in 0..count {
-        for a in 1..=count as u64 {
-            for b in 1..=count as u64 {
-                if a != b && open(a, b) {
-                    let low = side[a as usize - 1].min(side[b as usize - 1]);
-                    side[a as usize - 1] = low;
-                    side[b as usize - 1] = low;
+    for lowest in 1..=count as u64 {
+        let mut reached = vec![lowest];
+        reached.retain(|&id| side[id as usize - 1] == id);
+        while let Some(from) = reached.pop() {
+            for to in lowest + 1..=count as u64 {
+                if side[to as usize - 1] == to && open(from, to) {
+                    side[to as usize - 1] = lowest;
+                    reached.push(to);
                 }
             }
-        }
-        if side.iter().all(|&low| low == 1) {
-            break;
         }
     }
     side

@@ -163,6 +163,41 @@ impl Drawing {
     }
 }
 
+/// One difference between two drawings of the same shapes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Edit<'a> {
+    /// An attribute has this value now.
+    Attribute(&'a str, &'a str),
+    /// A text has these words now, still escaped.
+    Words(&'a str),
+}
+
+/// What turns one [`Drawing`] into another, each with the place of its element among all of
+/// them. `None` when they are not made of the same elements with the same attributes.
+pub fn edits<'a>(before: &str, after: &'a str) -> Option<Vec<(u32, Edit<'a>)>> {
+    let (mut before, mut edits, mut place) = (before.split('<').skip(1), Vec::new(), 0);
+    for new in after.split('<').skip(1) {
+        let old = before.next()?;
+        if old != new {
+            let ((old, old_words), (new, words)) = (old.split_once('>')?, new.split_once('>')?);
+            // Between the quotation marks stand names and values in turn.
+            let (mut old, mut new) = (old.split('"'), new.split('"'));
+            while let Some(name) = new.next() {
+                (old.next()? == name).then_some(())?;
+                if let Some(value) = new.next()
+                    && old.next()? != value
+                {
+                    let name = name.rsplit(' ').next()?.strip_suffix('=')?;
+                    edits.push((place, Edit::Attribute(name, value)));
+                }
+            }
+            edits.extend((old_words != words).then_some((place, Edit::Words(words))));
+        }
+        place += u32::from(!new.starts_with('/'));
+    }
+    before.next().is_none().then_some(edits)
+}
+
 /// Writes a text so that it is one and nothing else.
 pub fn escape(text: &str, to: &mut String) {
     for letter in text.chars() {
@@ -201,6 +236,31 @@ pub fn path_through(places: impl IntoIterator<Item = Point>, closed: bool) -> St
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_same_shapes_are_edited_and_others_are_not() {
+        let drawn = |class, line, words| {
+            let mut drawing = Drawing::default();
+            drawing.group("tail", |drawing| {
+                drawing.text("n", Point::default(), 11.0, Anchor::End, words);
+            });
+            drawing.circle(class, Point::default(), 3.0, line);
+            drawing.into_text()
+        };
+        let (before, after) = (drawn("a", None, "1"), drawn("a b", None, "<\"2>"));
+        let expected = vec![
+            (1, Edit::Words("&lt;&quot;2&gt;")),
+            (2, Edit::Attribute("class", "a b")),
+        ];
+        assert_eq!(edits(&before, &after), Some(expected));
+        assert_eq!(edits(&before, &before), Some(Vec::new()));
+        for other in [drawn("a", Some(2.0), "1"), before.repeat(2), String::new()] {
+            assert_eq!(
+                (edits(&before, &other), edits(&other, &before)),
+                (None, None)
+            );
+        }
+    }
 
     #[test]
     fn what_clients_write_stays_a_text() {

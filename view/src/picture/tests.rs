@@ -24,6 +24,60 @@ fn shown(text: &str, until_us: u64, look: &Look<'_>) -> Vec<Part> {
     picture(world, &layout, look)
 }
 
+/// Through an election, a partition, single messages and crowds, forwards and back.
+#[test]
+fn what_is_not_drawn_again_is_as_it_would_be_drawn() {
+    let text = "servers 9\nlatency 100ms\nheartbeat 5ms\nelection-timeout 1s..2s\n\
+                client pause 5ms\nat 2500ms partition 1 2 | rest\n";
+    let (mut run, mut painter) = (run_of(text, 1), Painter::default());
+    let (mut before, mut kept, mut crowds) = (Vec::<Rc<Part>>::new(), 0, 0);
+    for (step, ms) in (1_000..3_000).step_by(20).chain([1_500, 0]).enumerate() {
+        run.seek_time(Time(ms * 1_000));
+        let world = run.world();
+        let width = if step < 70 { 816.0 } else { 390.0 };
+        let layout = Layout::new(room(width, 656.0), 9, clients_of(world, true));
+        let first = world.flights().next().filter(|_| step % 3 == 0);
+        let look = Look {
+            selection: first.map_or(Selection::Nothing, |it| Selection::Message(it.id)),
+            ..Look::default()
+        };
+        let parts = painter.paint(world, &layout, &look);
+        let anew = picture(world, &layout, &look);
+        assert!(parts.iter().map(|part| &**part).eq(&anew), "at {ms} ms");
+        let place = |part: &Rc<Part>| before.iter().position(|old| old.key == part.key);
+        assert!(parts.iter().filter_map(place).is_sorted(), "at {ms} ms");
+        let moves = anew.iter().map(|part| part.moves);
+        let poses = poses(world, &layout, Drawn::at(world.now()));
+        let posed = poses.iter().map(|(moves, _)| *moves);
+        assert!(posed.eq(moves.filter(|moves| *moves != Moves::Never)));
+        let is_kept = |part: &&Rc<Part>| before.iter().any(|old| Rc::ptr_eq(old, part));
+        kept += parts.iter().filter(is_kept).count();
+        crowds += usize::from(anew.iter().any(|part| part.class.contains("crowd")));
+        before = parts;
+    }
+    assert!(kept > 3_000 && (1..90).contains(&crowds), "{kept} {crowds}");
+}
+
+#[test]
+fn between_many_servers_only_links_are_drawn_that_matter() {
+    let links = |text: &str, selection| {
+        let look = Look {
+            selection,
+            ..Look::default()
+        };
+        let parts = shown(text, 900_000, &look);
+        parts.iter().filter(|it| it.key.starts_with("link")).count()
+    };
+    let many = "servers 25\nat 10ms campaign 1\n";
+    assert_eq!(links("servers 9\n", Selection::Nothing), 36);
+    assert_eq!(links(many, Selection::Nothing), 24);
+    assert_eq!(links(many, Selection::Link(ServerId(2), ServerId(3))), 25);
+    assert_eq!(
+        links(&format!("{many}at 1ms cut 2 -> 3\n"), Selection::Nothing),
+        25
+    );
+}
+
 #[test]
 fn each_part_has_a_name_of_its_own_and_says_what_it_is() {
     let parts = shown("servers 5\nclient pause 5ms\n", 1_000_000, &Look::default());

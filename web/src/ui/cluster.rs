@@ -115,7 +115,7 @@ fn Asked(props: &AskedProps) -> Html {
     let at = gate.at.map(|id| id.0.to_string());
     let (anyway, actions) = gate.anyway.clone();
     html! {
-        <div ref={place} class={classes!("on", "gate", gate.at.is_none().then_some("bl up"))} data-at={at} data-part="gate" role="alertdialog" aria-label={gate.headline}>
+        <div key={at.clone().unwrap_or_default()} ref={place} class={classes!("on", "gate", gate.at.is_none().then_some("bl up"))} data-at={at} data-part="gate" role="alertdialog" aria-label={gate.headline}>
             <p><b>{ gate.headline }</b><br />{ &gate.more }</p>
             if let Some((first, action)) = &gate.first {
                 <button type="button" class="pill" data-does="safe-first" onclick={ui.press(Command::Insist(vec![action.clone()]))}>{ first }</button>

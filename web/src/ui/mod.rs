@@ -9,6 +9,7 @@ mod hooks;
 pub mod icons;
 pub mod invitation;
 pub mod menu;
+mod parts;
 pub mod picture;
 pub mod pointing;
 mod question;

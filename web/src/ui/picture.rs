@@ -1,28 +1,25 @@
 //! The picture of the cluster in the page. Its parts are SVG texts (`raftworks_view::picture`):
-//! those that are different are written anew, and what moves is moved with each frame.
-//! Nothing of it is in the virtual DOM.
+//! they are drawn when the moment is another one, and what moves is moved with each frame.
+//! Nothing of it is in the virtual DOM; `parts` has the elements.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use raftworks_sim::{Run, ServerId, World};
 use raftworks_view::Selection;
-use raftworks_view::fixed::Fixed;
 use raftworks_view::picture::layout::Side;
 use raftworks_view::picture::{
-    Drawn, Imagined, Layout, Look, Moves, Part, Point, Room, clients_of, message_opacity, nearest,
-    patience_left, picture, place_of, translate,
+    Drawn, Imagined, Layout, Look, Painter, Point, Room, clients_of, nearest, poses,
 };
 use raftworks_view::words::{self, Language};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, Node};
+use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
+use super::parts::{Parts, set};
 use crate::browser::{self, Resized};
 use crate::player::Player;
 
-const SVG: &str = "http://www.w3.org/2000/svg";
 /// How far from the edge of a thing a finger may come down, in CSS pixels.
 const FINGER: f64 = 18.0;
 /// The same for a pointer.
@@ -68,14 +65,6 @@ pub struct PictureProps {
     pub children: Html,
 }
 
-/// A part, and its element.
-struct Shown {
-    part: Part,
-    element: Element,
-    /// Its ring, if it has one that drains.
-    ring: Option<Element>,
-}
-
 /// What is on the screen.
 #[derive(Default)]
 struct Surface {
@@ -84,7 +73,10 @@ struct Surface {
     size: Cell<(f64, f64)>,
     looks: RefCell<Rc<Looks>>,
     layout: RefCell<Option<Layout>>,
-    parts: RefCell<Vec<Shown>>,
+    /// The class that says what the picture is about.
+    about: Cell<&'static str>,
+    painter: RefCell<Painter>,
+    parts: RefCell<Parts>,
     /// Which moment is drawn, and how.
     drawn: RefCell<Option<Moment>>,
 }
@@ -195,14 +187,18 @@ impl Surface {
             language: words::language(),
         };
         let world = run.world();
-        let is_new = self.drawn.borrow().as_ref() != Some(&moment);
-        if is_new {
+        let mut has_moved = false;
+        if self.drawn.borrow().as_ref() != Some(&moment) {
+            let before = self.layout.take();
             self.draw(world, &moment);
+            let is_same = |drawn: &Moment| drawn.looks == moment.looks;
+            has_moved = before != *self.layout.borrow()
+                || !self.drawn.borrow().as_ref().is_some_and(is_same);
             *self.drawn.borrow_mut() = Some(moment);
         }
         self.animate(world, now_us, calm);
         // What lies on the picture comes and goes by itself.
-        let which = if is_new { "[data-at]" } else { NOT_PLACED };
+        let which = if has_moved { "[data-at]" } else { NOT_PLACED };
         self.lay_out(world, now_us, which);
     }
 
@@ -230,41 +226,15 @@ impl Surface {
             has_reader: looks.has_reader,
             what_if: looks.what_if.as_ref(),
         };
-        let parts = picture(world, &layout, &look);
+        let parts = self.painter.borrow_mut().paint(world, &layout, &look);
         if let Some(drawing) = self.drawing.cast::<Element>() {
             let about = about.map_or("", raftworks_view::picture::class_of);
-            set(&drawing, "class", &["cluster ", about].concat());
-            self.patch(&drawing, parts);
+            if self.about.replace(about) != about {
+                set(&drawing, "class", &["cluster ", about].concat());
+            }
+            self.parts.borrow_mut().show(&drawing, parts);
         }
         *self.layout.borrow_mut() = Some(layout);
-    }
-
-    /// Makes the elements what the parts say, and touches only what is different.
-    fn patch(&self, drawing: &Element, parts: Vec<Part>) {
-        let mut shown = self.parts.borrow_mut();
-        let before = std::mem::take(&mut *shown).into_iter();
-        let mut before: BTreeMap<String, Shown> =
-            before.map(|one| (one.part.key.clone(), one)).collect();
-        let after: Vec<Shown> = parts
-            .into_iter()
-            .filter_map(|part| match before.remove(&part.key) {
-                Some(one) => Some(one.become_part(part)),
-                None => Shown::new(part),
-            })
-            .collect();
-        for gone in before.into_values() {
-            gone.element.remove();
-        }
-        let mut next: Option<Node> = drawing.first_child();
-        for one in &after {
-            let node: &Node = &one.element;
-            if next.as_ref() == Some(node) {
-                next = node.next_sibling();
-            } else {
-                let _ = drawing.insert_before(node, next.as_ref());
-            }
-        }
-        *shown = after;
     }
 
     fn animate(&self, world: &World, now_us: u64, calm: bool) {
@@ -276,30 +246,7 @@ impl Surface {
             now_us,
             steps: calm,
         };
-        for one in self.parts.borrow().iter() {
-            match one.part.moves {
-                Moves::Never => {}
-                Moves::Message(_) | Moves::Crowd(_) => {
-                    if let Some(at) = place_of(world, layout, &one.part, drawn) {
-                        set(&one.element, "transform", &translate(at));
-                    }
-                    if let Moves::Message(id) = one.part.moves
-                        && let Some(flight) = world.flight(id)
-                    {
-                        let opacity = message_opacity(flight, now_us);
-                        if opacity < 1.0 {
-                            set(&one.element, "opacity", &Fixed(opacity, 2).to_string());
-                        }
-                    }
-                }
-                Moves::Patience(id) => {
-                    if let (Some(ring), Some(host)) = (&one.ring, world.host(id)) {
-                        let left = patience_left(world, host, now_us);
-                        set(ring, "stroke-dashoffset", &Fixed(1.0 - left, 3).to_string());
-                    }
-                }
-            }
-        }
+        self.parts.borrow_mut().pose(poses(world, layout, drawn));
         // A menu on a message goes along with it.
         if matches!(self.looks.borrow().selection, Selection::Message(_)) {
             self.lay(world, layout, drawn, "[data-at]");
@@ -375,9 +322,7 @@ impl Surface {
     /// What has the focus of the keyboard.
     fn focused(&self, event: &Event) -> Option<Selection> {
         let target: Element = event.target()?.dyn_into().ok()?;
-        let parts = self.parts.borrow();
-        let one = parts.iter().find(|one| one.element == target)?;
-        Some(one.part.selection)
+        self.parts.borrow().selection(&target)
     }
 }
 
@@ -434,63 +379,4 @@ fn stand(element: &HtmlElement, layout: &Layout, at: Point, side: Side) {
     let _ = element
         .style()
         .set_property("translate", &format!("{x} {y}"));
-}
-
-/// Writes an attribute.
-fn set(element: &Element, name: &str, value: &str) {
-    let _ = element.set_attribute(name, value);
-}
-
-impl Shown {
-    fn new(part: Part) -> Option<Shown> {
-        let element = browser::document()?
-            .create_element_ns(Some(SVG), "g")
-            .ok()?;
-        set(&element, "data-key", &part.key);
-        element.set_inner_html(&part.inside);
-        let mut one = Shown {
-            part,
-            element,
-            ring: None,
-        };
-        one.write_all();
-        one.find_ring();
-        Some(one)
-    }
-
-    fn write_all(&self) {
-        let (element, part) = (&self.element, &self.part);
-        set(element, "class", &part.class);
-        if part.selection == Selection::Nothing {
-            return;
-        }
-        set(element, "role", "button");
-        // Links and messages are many: keys of their own lead to them.
-        let is_stop = matches!(part.selection, Selection::Server(_) | Selection::Client(_));
-        set(element, "tabindex", if is_stop { "0" } else { "-1" });
-        set(element, "aria-label", &part.name);
-        set(element, "data-of", &part.of);
-    }
-
-    fn find_ring(&mut self) {
-        self.ring = self.element.query_selector(".patience").ok().flatten();
-        if let Some(ring) = &self.ring {
-            set(ring, "pathLength", "1");
-            set(ring, "stroke-dasharray", "1");
-        }
-    }
-
-    fn become_part(mut self, part: Part) -> Shown {
-        if self.part == part {
-            return self;
-        }
-        let is_redrawn = self.part.inside != part.inside;
-        self.part = part;
-        self.write_all();
-        if is_redrawn {
-            self.element.set_inner_html(&self.part.inside);
-            self.find_ring();
-        }
-        self
-    }
 }

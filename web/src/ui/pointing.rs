@@ -16,7 +16,7 @@ use crate::player::{Pace, Player};
 use raftworks_view::pointed::Pointed;
 
 const OF: &str = "data-of";
-const LIT: &str = "data-lit";
+pub(super) const LIT: &str = "data-lit";
 
 thread_local! {
     static POINTED: Cell<Option<Pointed>> = const { Cell::new(None) };

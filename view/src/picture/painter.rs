@@ -1,0 +1,95 @@
+//! Puts the picture together, for one moment after the other. Between 25 servers there may be
+//! hundreds of links and messages, and an event changes a few: the others are not drawn again.
+
+use std::rc::Rc;
+
+use raftworks_sim::World;
+
+use super::crowds::{CrowdView, crowds, is_crowded};
+use super::imagined::together;
+use super::links::{LinkView, arrows, cut, links};
+use super::message::{MessageView, messages};
+use super::{Layout, Look, Part, client, server};
+use crate::words::{self, Language};
+
+/// Remembers what it drew last.
+#[derive(Default)]
+pub struct Painter {
+    drawn_for: Option<(Layout, Language)>,
+    links: Drawings,
+    messages: Drawings,
+}
+
+/// All that a part is drawn from, but for the layout and the language.
+#[derive(PartialEq)]
+enum Subject {
+    Link(LinkView),
+    Message(MessageView),
+    Crowd(CrowdView),
+}
+
+/// Parts, each with what it was drawn from.
+#[derive(Default)]
+struct Drawings(Vec<(Subject, Rc<Part>)>);
+
+impl Painter {
+    /// The picture of a cluster at a moment, from the back to the front. Parts that stay from
+    /// one moment to another keep their order.
+    pub fn paint(&mut self, world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Rc<Part>> {
+        let drawn_for = Some((layout.clone(), words::language()));
+        if self.drawn_for != drawn_for {
+            *self = Painter {
+                drawn_for,
+                ..Painter::default()
+            };
+        }
+        let mut parts = Vec::new();
+        let add = |parts: &mut Vec<Rc<Part>>, more: Vec<Part>| {
+            parts.extend(more.into_iter().map(Rc::new));
+        };
+        add(&mut parts, together(world, layout, look));
+        let links = links(world, layout, look).into_iter().map(Subject::Link);
+        self.links.redraw(links.collect(), layout, &mut parts);
+        parts.extend(cut(world, layout).map(Rc::new));
+        let on_their_way = on_their_way(world, layout, look);
+        self.messages.redraw(on_their_way, layout, &mut parts);
+        add(&mut parts, arrows(world, layout, look));
+        add(&mut parts, server::servers(world, layout, look));
+        add(&mut parts, client::clients(world, layout, look));
+        parts
+    }
+}
+
+fn on_their_way(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Subject> {
+    if !look.arrows.is_empty() || look.what_if.is_some() {
+        Vec::new()
+    } else if is_crowded(world) {
+        crowds(world).into_iter().map(Subject::Crowd).collect()
+    } else {
+        let messages = messages(world, layout, look).into_iter();
+        messages.map(Subject::Message).collect()
+    }
+}
+
+impl Drawings {
+    /// Adds the parts for these to a picture, and draws those that are new.
+    fn redraw(&mut self, subjects: Vec<Subject>, layout: &Layout, parts: &mut Vec<Rc<Part>>) {
+        let before = std::mem::take(&mut self.0);
+        let mut rest = &before[..];
+        for subject in subjects {
+            let part = if let Some(place) = rest.iter().position(|(old, _)| *old == subject) {
+                let part = Rc::clone(&rest[place].1);
+                rest = &rest[place + 1..];
+                part
+            } else {
+                Rc::new(match &subject {
+                    Subject::Link(link) => link.draw(layout),
+                    Subject::Message(message) => message.draw(layout),
+                    Subject::Crowd(crowd) => crowd.draw(layout),
+                })
+            };
+            parts.push(Rc::clone(&part));
+            self.0.push((subject, part));
+        }
+    }
+}
