@@ -168,29 +168,23 @@ impl Chart {
         }
         let x_of = |us: u64| us as f64 / whole_us as f64 * WIDTH;
         for mark in run.marks_from(self.drawn) {
-            self.draw(mark, x_of(mark.time.0));
+            self.draw(run, mark, x_of(mark.time.0));
             self.drawn += 1;
             self.last = Some(*mark);
         }
         self.view(run, x_of(run.frontier_time().0))
     }
 
-    fn draw(&mut self, mark: &Mark, x: f64) {
+    fn draw(&mut self, run: &Run, mark: &Mark, x: f64) {
         if let Some(lane) = LANES.iter().position(|kind| *kind == mark.kind) {
             self.lanes[lane].add(x);
         }
         self.note(mark, x);
         let who = mark.server;
         match mark.kind {
-            MarkKind::Election => self.begin_band(mark.term, false, x),
+            // A candidate that is cut off unseats nobody.
+            MarkKind::Election if !is_led(run, mark) => self.begin_band(mark.term, false, x),
             MarkKind::Leader => self.begin_band(mark.term, true, x),
-            // Those who asked for votes meanwhile did not unseat it.
-            MarkKind::Commit if mark.term == self.led => {
-                let own = self.bands.iter().rposition(|band| band.led);
-                if let Some(own) = own.filter(|own| self.bands[*own].term == mark.term.0) {
-                    self.bands.truncate(own + 1);
-                }
-            }
             MarkKind::Crash | MarkKind::Pause => self.open.push((who, x)),
             MarkKind::Partition if !self.open.iter().any(|(server, _)| server.is_none()) => {
                 self.open.push((None, x));
@@ -282,6 +276,16 @@ impl Chart {
     }
 }
 
+/// Whether a leader could commit a write after this event.
+fn is_led(run: &Run, mark: &Mark) -> bool {
+    let Some(services) = run.outline().map(|outline| outline.pulse().services()) else {
+        return false;
+    };
+    let known = services.partition_point(|service| service.number <= mark.number);
+    let latest = services.get(known.saturating_sub(1));
+    latest.is_some_and(|service| service.available)
+}
+
 fn outage(server: Option<ServerId>, x: f64, to: f64) -> Outage {
     let width = (to - x).max(1.0);
     Outage { x, width, server }
@@ -370,7 +374,7 @@ mod tests {
 
     #[test]
     fn a_candidate_that_is_cut_off_ends_no_term() {
-        let text = "servers 3\nuntil 3s\nclient pause 20ms\nat 500ms isolate follower\n";
+        let text = "servers 3\nuntil 3s\nat 500ms isolate follower\n";
         let bands = timeline(&run_of(text, 3_000_000)).bands;
         assert!(
             bands.iter().any(|it| it.led && it.width > 0.8 * WIDTH),
