@@ -83,7 +83,7 @@ impl Layout {
     pub fn new(room: Room, servers: usize, clients: Range<u32>) -> Layout {
         let layout = Layout::fitted(room, servers, clients.clone(), true);
         let is_tight = layout.radius < ROOM_FOR_LABELS && layout.labels_all();
-        if is_tight || room.height < FLAT {
+        if is_tight || room.height < FLAT || layout.has_label_on_a_server() {
             return Layout::fitted(room, servers, clients, false);
         }
         layout
@@ -227,6 +227,20 @@ impl Layout {
             let mut others = self.servers[place + 1..].iter();
             others.any(|(other, _)| at.distance(*other) < 2.7 * self.radius)
         })
+    }
+
+    /// Above and below there is room for the labels of five servers; of more, there may not be.
+    fn has_label_on_a_server(&self) -> bool {
+        let covers = |(at, side): &(Point, Side)| {
+            let far = self.radius + 14.0 + self.cell_height() / 2.0;
+            let middle = at.plus(0.0, if *side == Side::Above { -far } else { far });
+            self.servers.iter().any(|(other, _)| {
+                let dx = ((other.x - middle.x).abs() - self.tail() / 2.0).max(0.0);
+                let dy = ((other.y - middle.y).abs() - self.cell_height() / 2.0).max(0.0);
+                dx * dx + dy * dy < (self.radius + 8.0 * self.scale).powi(2)
+            })
+        };
+        self.narrow && self.servers.len() > 5 && self.servers.iter().any(covers)
     }
 
     /// From a server's middle to its label.
@@ -413,6 +427,11 @@ mod tests {
             Layout::new(room, 5, 0..2)
         };
         assert!(layout(288.0, 300.0).has_labels);
+        let on_a_phone = |servers| {
+            let room = layout(358.0, 450.0).room;
+            Layout::new(room, servers, 0..2).has_labels
+        };
+        assert_eq!([5, 6, 9, 25].map(on_a_phone), [true, true, false, false]);
         let small = layout(300.0, 120.0);
         assert!(!small.has_labels && small.radius > 11.0, "{small:?}");
     }
