@@ -273,10 +273,11 @@ pub fn verbs(world: &World, selection: Selection) -> Vec<Offer> {
         Selection::Link(a, b) => of_link(world, a, b),
         Selection::Message(id) => {
             let words = words::commands();
-            let held = world
-                .flight(id)
-                .is_some_and(|flight| flight.held_at.is_some());
-            let stop = if held {
+            // It may have arrived since it was selected, or time went back.
+            let Some(flight) = world.flight(id) else {
+                return Vec::new();
+            };
+            let stop = if flight.held_at.is_some() {
                 Offer::act(&words.let_go, "G", [Action::Release(id)])
             } else {
                 Offer::act(&words.hold, "G", [Action::Hold(id)])

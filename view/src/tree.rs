@@ -6,7 +6,7 @@
 
 mod saved;
 
-use raftworks_sim::Run;
+use raftworks_sim::{Run, RunAction};
 
 use crate::link::Source;
 
@@ -20,6 +20,19 @@ pub struct SavedRun {
     pub run: Run,
     /// The text that it came from.
     pub source: Source,
+    /// What was undone in it, the latest last.
+    pub undone: Vec<RunAction>,
+}
+
+impl SavedRun {
+    /// A run in which nothing was undone.
+    pub fn new(run: Run, source: Source) -> SavedRun {
+        SavedRun {
+            run,
+            source,
+            undone: Vec::new(),
+        }
+    }
 }
 
 /// Where a branch left another one.

@@ -325,14 +325,14 @@ const TABLE: &[Row] = &[
         1520,
         "Your write x = 9 has no answer yet.",
         "Server 2 has it in its log, but no majority to commit it. It is sent again at 1.900 s.",
-        Some("Send it to the leader"),
+        Some("Send it to the current leader"),
     ),
     (
         "servers 5; at 1s crash 2",
         1520,
         "Your write x = 9 has no answer yet.",
         "It went to server 2, which does not answer. It is sent again at 1.900 s.",
-        Some("Send it to the leader"),
+        Some("Send it to the current leader"),
     ),
     (
         "servers 5; at 1s crash followers",

@@ -14,6 +14,7 @@ mod questions;
 mod reading;
 mod search;
 mod source;
+mod undo;
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;

@@ -453,5 +453,11 @@ fn rule(browser: &Browser<'_>, _: &Server) -> Step {
     there("broken")?;
     browser.click("[data-does=put-back]")?;
     browser.click("[data-does=all-rules]")?;
-    there("rules")
+    there("rules")?;
+    find(browser, "who may lead")?;
+    there("where")?;
+    browser.click("[data-room=break-it]")?;
+    browser.click("[data-rule=one-vote]")?;
+    browser.click("[data-does=back-to-the-course]")?;
+    says(browser, ".learn .where", "Who may lead")
 }

@@ -132,6 +132,14 @@ fn undo(browser: &Browser<'_>, _: &Server) -> Step {
     browser.wait("the moment before it", &crashed(false))?;
     browser.run("raftworks.seekTime(1200000)")?;
     browser.wait("it does not come again", &crashed(false))?;
+    browser.wait(
+        "the address",
+        "return location.hash.includes('time=1200000') && !location.hash.includes('crash+2')",
+    )?;
+    browser.run("window.isOld = true; location.reload()")?;
+    browser.wait("the page anew", "return !window.isOld")?;
+    browser.wait_ready()?;
+    browser.settle()?;
     browser.press(&["Shift+U"])?;
     browser.wait("it is put back", &crashed(true)).map(drop)
 }

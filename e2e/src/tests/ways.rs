@@ -104,7 +104,7 @@ const WAYS: &[Way] = &[
     way("other timing", &[TITLE, "[data-does='Other timing']"], &["Shift+R"], "raftworks.state().seed !== '11'"),
     way("the text", &[TITLE, "[data-does='Edit the text']"], &["e"], "!!document.querySelector('dialog[open] [data-part=scenario-text]')?.value"),
     way("anything by its name", &[FIND, ">crash 1"], &["/", ">crash 1"], "!raftworks.state().servers[0].up"),
-    way("a thing by what people call it", &[FIND, ">split brain"], &["/", ">split brain"], "!!document.querySelector('[data-part=sides]')"),
+    way("a chapter by a symptom", &[FIND, ">split brain"], &["/", ">split brain"], "!!document.querySelector('.player.learn')").moving(),
     // More.
     way("another theme", &[MORE, "[data-does='Light or dark']"], &["/", ">light or dark"], "!!document.documentElement.dataset.theme"),
     way("another language", &[MORE, "[data-does=Deutsch]"], &["/", ">deutsch"], "document.documentElement.lang === 'de'"),

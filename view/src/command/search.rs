@@ -1,6 +1,7 @@
 //! The search behind `/`: everything that can be done now, and what of it fits some words.
 
 use raftworks_sim::scenario::parse_action;
+use raftworks_sim::why::Question;
 use raftworks_sim::{Action, Rule, Run, Setting, World};
 
 use super::{Command, Kind, Offer, always, verbs};
@@ -40,7 +41,11 @@ fn all_named(run: &Run, selection: Selection) -> Vec<Offer> {
     let questions = why::questions(run, selection).into_iter();
     all.extend(questions.map(|question| Offer {
         name: words::why().asked.with([&words::question(question)]),
-        also: "",
+        also: if question == Question::Silence {
+            words::why().no_progress
+        } else {
+            ""
+        },
         english: String::new(),
         key: "",
         kind: Kind::Show,
@@ -114,10 +119,15 @@ pub fn found(offers: &[Offer], typed: &str) -> Vec<Offer> {
     let listed = |offer: &Offer| !wanted.is_empty() || offer.kind != Kind::BreakIt;
     let fitting = offers.iter().filter(|offer| listed(offer) && fits(offer));
     let mut found: Vec<Offer> = fitting.cloned().collect();
+    // Whoever types a symptom wants it explained, and Enter must not do it to their cluster.
+    let is_named =
+        |offer: &Offer| offer.kind == Kind::Do && words::small(&offer.name).contains(&wanted);
+    let is_explained = |offer: &Offer| matches!(offer.command, Command::Scenario(_));
+    let is_symptom = found.iter().any(is_explained) && !found.iter().any(is_named);
     // Of each kind, names that begin with what was typed come first.
     found.sort_by_key(|offer| {
         let begins = words::small(&offer.name).starts_with(&wanted);
-        (offer.kind, !begins)
+        (is_symptom && offer.kind == Kind::Do, offer.kind, !begins)
     });
     found.truncate(MOST_FOUND);
     if let Ok(action) = parse_action(typed.trim()) {

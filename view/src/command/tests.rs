@@ -18,7 +18,7 @@ fn things_are_found_by_what_people_call_them() {
     };
     let commands = words::commands();
     for (typed, named) in [
-        ("split brain", commands.partition),
+        ("partition", commands.partition),
         ("RECONNECT ALL", commands.reconnect),
         ("seed", commands.other_timing),
         ("prevote", commands.options),
@@ -40,6 +40,23 @@ fn things_are_found_by_what_people_call_them() {
         assert!(rule.is_some(), "{typed}");
         let plays = |offer: &Offer| matches!(offer.command, Command::Scenario(_));
         assert!(rules.iter().any(plays), "{typed}");
+        assert_ne!(rules[0].kind, Kind::Do, "{typed}");
+    }
+    let cuts = |offer: &Offer| offer.name == commands.partition.name;
+    assert!(found(&all, "split brain").iter().any(cuts));
+    assert_eq!(first("stuck").as_deref(), Some("Why does nothing happen?"));
+    for typed in [
+        "kill",
+        "crash",
+        "stop",
+        "disconnect",
+        "partition",
+        "freeze",
+        "reboot",
+        "heal",
+    ] {
+        let first = found(&all, typed).into_iter().next();
+        assert!(first.is_none_or(|first| first.kind == Kind::Do), "{typed}");
     }
     let typed = found(&all, "partition 1 | 2 3");
     assert_eq!(typed[0].name, "partition 1 | 2 3");
@@ -108,4 +125,13 @@ fn what_is_offered_can_be_done() {
             }
         }
     }
+}
+
+#[test]
+fn nothing_can_be_done_to_a_message_that_has_arrived() {
+    let mut run = crate::run_of("servers 3\nat 1ms campaign 1\n", 6_000);
+    let message = Selection::Message(run.world().flights().next().unwrap().id);
+    assert_eq!(verbs(run.world(), message).len(), 4);
+    run.seek_time(raftworks_sim::Time(100_000));
+    assert_eq!(verbs(run.world(), message).len(), 0);
 }

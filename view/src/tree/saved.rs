@@ -17,7 +17,7 @@ impl Tree<SavedRun> {
                 place.append_pair("of", &fork.of.to_string());
                 place.append_pair("left", &fork.moment.to_string());
             }
-            let SavedRun { run, source } = branch.stored.as_ref().unwrap_or(played);
+            let SavedRun { run, source, .. } = branch.stored.as_ref().unwrap_or(played);
             let link = Link::to(run, source.clone(), run.world().now().0);
             [place.finish(), encode(&link)].join("&")
         });
@@ -40,10 +40,7 @@ impl Tree<SavedRun> {
                 is_same.then_some(None)?
             } else {
                 let run = link.run().ok()?;
-                Some(SavedRun {
-                    run,
-                    source: link.source,
-                })
+                Some(SavedRun::new(run, link.source))
             };
             let fork = number("of").zip(number("left")).map(|(of, moment)| Fork {
                 of: of as u32,
@@ -74,9 +71,8 @@ mod tests {
 
     #[test]
     fn branches_are_the_same_when_the_page_was_loaded_anew() {
-        let stored = |text: &str, until_us| SavedRun {
-            run: run_of(text, until_us),
-            source: Source::Text(text.to_owned()),
+        let stored = |text: &str, until_us| {
+            SavedRun::new(run_of(text, until_us), Source::Text(text.to_owned()))
         };
         let (three, five) = ("servers 3\nclient pause 20ms\n", "servers 5\n");
         let mut tree = Tree::new("");

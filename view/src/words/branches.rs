@@ -45,6 +45,8 @@ pub struct Branches {
     pub only: Text<1>,
     /// A name and a time.
     pub left: Text<2>,
+    /// An action that was undone.
+    pub without: Text<1>,
     pub healed: &'static str,
 }
 

@@ -74,6 +74,7 @@ pub struct BreakIt {
     pub holds_more: &'static str,
     pub take_again: &'static str,
     pub all_rules: &'static str,
+    pub back_to_the_course: &'static str,
     pub in_your_cluster: &'static str,
     pub another_way: &'static str,
     /// How many times.

@@ -16,6 +16,8 @@ pub struct Why {
     pub go: &'static str,
     /// Before a question, in the head of its answer.
     pub asked: Text<1>,
+    /// What people type who want to know why nothing happens.
+    pub no_progress: &'static str,
     /// Questions, as they follow after “Why”.
     pub event: &'static str,
     pub election: Text<1>,

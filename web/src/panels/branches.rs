@@ -26,7 +26,7 @@ pub(crate) fn Branches(ui: &Ui) -> Html {
         .map_or(words::branches().original, |branch| &branch.name)
         .to_owned();
     html! {
-        <details class="menu up branches" data-part="branches">
+        <details class="menu branches" data-part="branches">
             <summary data-action="branches" title={words::branches().title}>
                 <span class="clipped">{ words::branch_count(&name, list.len()) }</span>
             </summary>

@@ -86,7 +86,9 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
         })
     };
     let (onmouseover, onclick) = (to_cell(&hovered, "td"), to_cell(&cursor, "td.entry"));
-    let onmouseleave = Callback::from(move |_: MouseEvent| hovered.set(None));
+    let unpoint = Callback::from(move |()| hovered.set(None));
+    let onkeydown = keys(&view, &first, &cursor, unpoint.clone());
+    let onmouseleave = unpoint.reform(|_: MouseEvent| ());
     html! {
         <section class="logs" data-part="logs" aria-label={words::stage().logs}>
             <div class="panel-head">
@@ -94,7 +96,7 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
                 <div class="window">{ window(&view, &first) }</div>
             </div>
             <div class="log-scroll" tabindex="0" role="group" aria-label={words::logs().grid} {onscroll} onwheel={wheel(&view, &first)}
-                onkeydown={keys(&view, &first, &cursor)} {onmouseleave}>
+                {onkeydown} {onmouseleave}>
                 <table>
                     <thead>{ head(&view) }</thead>
                     <tbody {onmouseover} {onclick}>{ for view.rows.iter().enumerate().map(|(place, row)| draw_row(props, place, row, *cursor)) }</tbody>
@@ -246,11 +248,12 @@ fn cell(cell: &CellView, row: Pointed, chosen: bool) -> Html {
     }
 }
 
-/// Arrow keys choose an entry, and take the window along.
+/// Arrow keys choose an entry, wherever the pointer rests, and take the window along.
 fn keys(
     view: &LogsView,
     first: &UseStateHandle<Option<u64>>,
     cursor: &UseStateHandle<Option<Place>>,
+    unpoint: Callback<()>,
 ) -> Callback<KeyboardEvent> {
     let (first, cursor) = (first.clone(), cursor.clone());
     let (at, columns, longest, latest) = (view.first, view.columns, view.longest, latest(view));
@@ -267,6 +270,7 @@ fn keys(
         event.prevent_default();
         event.stop_propagation();
         cursor.set(Some(next));
+        unpoint.emit(());
         if next.1 < at {
             first.set(Some(next.1));
         } else if next.1 >= at + columns {

@@ -8,7 +8,7 @@ use raftworks_sim::{Action, Run, Scenario, Time};
 
 use super::Player;
 use raftworks_view::controls::SetupChange;
-use raftworks_view::link::{self, Link, Source};
+use raftworks_view::link::{Link, Source};
 use raftworks_view::scenarios::ScenarioFile;
 use raftworks_view::tree::{Branch, SavedRun, Tree};
 use raftworks_view::verdicts::{Recovery, RecoveryEnd, recovery};
@@ -39,6 +39,7 @@ impl Player {
         SavedRun {
             run: run.fork(),
             source: self.0.source.borrow().clone(),
+            undone: self.0.undone.borrow().clone(),
         }
     }
 
@@ -129,10 +130,7 @@ impl Player {
         let stored = self.stored(&run);
         drop(run);
         self.0.tree.borrow_mut().fork(name, 0, stored);
-        self.play_instead(SavedRun {
-            run: varied,
-            source,
-        });
+        self.play_instead(SavedRun::new(varied, source));
         self.seek_time(now);
     }
 
@@ -185,7 +183,7 @@ impl Player {
             .borrow_mut()
             .fork(shorten(name.to_owned()), 0, stored);
         let run = Run::new(Arc::new(scenario), seed).with_outline();
-        self.play_instead(SavedRun { run, source });
+        self.play_instead(SavedRun::new(run, source));
         self.0.questions.forget();
         self.0.reading.forget();
         self.follow_run();
@@ -206,83 +204,12 @@ impl Player {
         found
     }
 
-    /// Takes the last action before this moment out of the run, and stands still there.
-    /// Where the run goes on with other actions after this moment, it is kept as a branch.
-    pub fn undo(&self) {
-        let has_later = self.with(|run, _| {
-            let mut later = run.actions().iter().rev();
-            later
-                .next()
-                .is_some_and(|action| action.number >= run.moment())
-        });
-        if has_later {
-            self.branch_off(String::new());
-        }
-        let mut run = self.0.run.borrow_mut();
-        let taken = run.take_back();
-        // With what the reader did, the scenario gets its turn back.
-        let took_over = run
-            .actions()
-            .last()
-            .is_some_and(|last| last.action == Action::TakeOver && last.number + 1 == run.moment());
-        let with_it = took_over.then(|| run.take_back()).flatten();
-        drop(run);
-        if let Some(action) = taken {
-            self.0.undone.borrow_mut().push(action);
-            self.0.undone.borrow_mut().extend(with_it);
-            self.next_generation();
-            self.pause();
-            self.follow_run();
-            self.read_anew();
-        }
-    }
-
-    /// Puts back what was undone last, where it was.
-    pub fn redo(&self) {
-        let Some(action) = self.0.undone.borrow_mut().pop() else {
-            return;
-        };
+    /// Another run is played from now on.
+    fn play_instead(&self, other: SavedRun) {
         self.next_generation();
-        let mut run = self.0.run.borrow_mut();
-        run.seek(action.number);
-        let took_over = action.action == Action::TakeOver;
-        run.act(action.time, action.action);
-        if took_over && let Some(next) = self.0.undone.borrow_mut().pop() {
-            run.act(next.time, next.action);
-        }
-        drop(run);
-        self.pause();
-        self.follow_run();
-        self.read_anew();
-    }
-
-    /// What can be redone, for when the page is loaded anew: the link to the run that has it all.
-    pub fn save_undone(&self) -> Option<String> {
-        let undone = self.0.undone.borrow();
-        let mut whole = self.with(|run, _| Link::to(run, self.0.source.borrow().clone(), 0));
-        whole.actions.extend(undone.iter().rev().cloned());
-        (!undone.is_empty()).then(|| link::encode(&whole))
-    }
-
-    /// Can redo that again, if it was undone in the run that is played.
-    pub fn restore_undone(&self, saved: &str) {
-        let (Ok(whole), run) = (link::decode(saved), self.0.run.borrow()) else {
-            return;
-        };
-        if whole.source == *self.0.source.borrow()
-            && whole.seed == run.seed()
-            && let Some(undone) = whole.actions.strip_prefix(run.actions())
-        {
-            *self.0.undone.borrow_mut() = undone.iter().rev().cloned().collect();
-        }
-    }
-
-    /// Another run is played from now on. What was undone in the one before is no part of it.
-    fn play_instead(&self, SavedRun { run, source }: SavedRun) {
-        self.next_generation();
-        *self.0.run.borrow_mut() = run;
-        *self.0.source.borrow_mut() = source;
-        self.0.undone.borrow_mut().clear();
+        *self.0.run.borrow_mut() = other.run;
+        *self.0.source.borrow_mut() = other.source;
+        *self.0.undone.borrow_mut() = other.undone;
     }
 
     /// A player of another branch that has no frames of its own: it goes where
@@ -311,7 +238,7 @@ fn shorten(name: String) -> String {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use super::*;
     use raftworks_sim::Setting;
     use raftworks_sim::scenario::parse_action;
@@ -321,14 +248,14 @@ mod tests {
 
     const TEXT: &str = "servers 3\nclient pause 10ms\nuntil 3s\n";
 
-    fn player() -> Player {
+    pub(in crate::player) fn player() -> Player {
         let player = Player::new();
         player.open_text(TEXT).unwrap();
         player.seek_time(2_000_000);
         player
     }
 
-    fn digest(player: &Player) -> raftworks_sim::Digest {
+    pub(in crate::player) fn digest(player: &Player) -> raftworks_sim::Digest {
         player.with(|run, _| run.world().digest())
     }
 
@@ -357,62 +284,9 @@ mod tests {
         assert_eq!(player.head().time_us, 1_999_999, "the clock is shared");
     }
 
-    #[test]
-    fn undo_takes_an_action_out_and_redo_puts_it_back() {
-        let player = player();
-        player.seek_time(2_000_000);
-        let untouched = digest(&player);
-        player.seek_time(500_000);
-        player.act(parse_action("crash 1").unwrap());
-        player.seek_time(900_000);
-        let after = digest(&player);
-        player.undo();
-        assert!(player.with(|run, _| run.world().hosts()[0].is_up()));
-        player.seek_time(2_000_000);
-        assert_eq!(digest(&player), untouched, "playing on does not repeat it");
-        player.redo();
-        player.seek_time(900_000);
-        assert_eq!(digest(&player), after);
-        player.first();
-        player.undo();
-        assert_eq!(player.with(|run, _| run.moment()), 0);
-    }
-
-    fn link(player: &Player) -> String {
+    pub(in crate::player) fn link(player: &Player) -> String {
         let at = player.head().time_us;
         player.with(|run, _| encode(&Link::to(run, Source::Text(TEXT.to_owned()), at)))
-    }
-
-    #[test]
-    fn what_was_undone_is_redone_after_loading_anew_and_in_no_other_run() {
-        let player = player();
-        for action in ["crash 1", "crash 2", "restart 1"] {
-            player.act(parse_action(action).unwrap());
-        }
-        let done = digest(&player);
-        player.undo();
-        player.undo();
-        let saved = player.save_undone().unwrap();
-        let anew = Player::new();
-        anew.open_link(&link(&player)).unwrap();
-        anew.restore_undone(&saved);
-        anew.redo();
-        anew.redo();
-        assert_eq!((digest(&anew), anew.save_undone()), (done, None));
-        anew.restart(Some(77));
-        anew.restore_undone(&saved);
-        assert_eq!(anew.save_undone(), None);
-    }
-
-    #[test]
-    fn another_branch_has_nothing_to_redo() {
-        let player = player();
-        player.seek_time(1_000_000);
-        player.act(parse_action("crash 1").unwrap());
-        player.undo();
-        player.switch_branch(0);
-        player.redo();
-        assert_eq!(player.with(|run, _| run.actions().len()), 0);
     }
 
     #[test]

@@ -11,7 +11,10 @@ use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
 use raftworks_view::broken::{Broken, broken, failure_without};
 use raftworks_view::command::Command;
 use raftworks_view::job::{self, News};
+use raftworks_view::link::Source;
 use raftworks_view::rules::{example, rules};
+use raftworks_view::scenarios::chapter;
+use raftworks_view::tree::SavedRun;
 use raftworks_view::{told, words};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -19,6 +22,7 @@ use yew::prelude::*;
 use crate::browser::{self, Workers};
 use crate::player::{Pace, Player};
 use crate::rooms::failure::tell_failure;
+use crate::rooms::learn;
 use crate::ui::icons::{Icon, icon};
 use crate::ui::words::Words;
 use crate::ui::{Ui, use_view};
@@ -66,7 +70,7 @@ fn BreakIt(props: &BreakItProps) -> Html {
             };
             let player = player.clone();
             let all = Callback::from(move |_: MouseEvent| go_back(&player));
-            html! { <Words ui={ui.clone()} instead={with_it(rule, again, all)} /> }
+            html! { <Words ui={ui.clone()} instead={with_it(ui, rule, again, all)} /> }
         }
         (Some(rule), _) => {
             let (account, player) = (props.account.clone(), player.clone());
@@ -78,7 +82,7 @@ fn BreakIt(props: &BreakItProps) -> Html {
 }
 
 /// The same run with the rule: what is said, and where to go from there.
-fn with_it(rule: Rule, again: Callback<MouseEvent>, all: Callback<MouseEvent>) -> Html {
+fn with_it(ui: &Ui, rule: Rule, again: Callback<MouseEvent>, all: Callback<MouseEvent>) -> Html {
     let words = words::break_it();
     html! {
         <>
@@ -89,8 +93,27 @@ fn with_it(rule: Rule, again: Callback<MouseEvent>, all: Callback<MouseEvent>) -
             <div class="do">
                 <button type="button" class="pill" data-does="all-rules" onclick={all}>{ words.all_rules }</button>
                 <button type="button" class="plain" data-does="take-again" onclick={again}>{ words.take_again }</button>
+                { to_the_course(ui) }
             </div>
         </>
+    }
+}
+
+/// For whoever took the rule away in a chapter.
+fn to_the_course(ui: &Ui) -> Html {
+    let is_chapter =
+        |run: &SavedRun| matches!(run.source, Source::Shipped(key) if chapter(key).is_some());
+    let came_from_one = before(&ui.player).is_some_and(|branch| {
+        ui.player.with_tree(|tree| {
+            tree.get(branch)
+                .and_then(|it| it.stored.as_ref())
+                .is_some_and(is_chapter)
+        })
+    });
+    html! {
+        if came_from_one {
+            <button type="button" class="plain" data-does="back-to-the-course" onclick={ui.press(Command::Scenario(learn::kept_chapter().key))}>{ words::break_it().back_to_the_course }</button>
+        }
     }
 }
 
@@ -398,6 +421,7 @@ fn Missing(props: &MissingProps) -> Html {
                 if may_look {
                     <button type="button" class="plain" data-does="another-way" onclick={look.reform(drop)}>{ if is_found { words.in_your_cluster } else { words.another_way } }</button>
                 }
+                { to_the_course(ui) }
             </div>
             { progress }
         </>

@@ -4,7 +4,7 @@
 use raftworks_sim::{Invitation, MarkKind, Rule, Run, World};
 use raftworks_view::command::{Command, Move, verb_of};
 use raftworks_view::page::{Change, Room};
-use raftworks_view::scenarios::{self, chapter, chapter_file};
+use raftworks_view::scenarios::{self, ScenarioFile, chapter, chapter_file};
 use raftworks_view::words;
 use yew::prelude::*;
 
@@ -21,10 +21,7 @@ pub fn enter(player: &Player, room: Room) {
     player.set_inviting(room == Room::Learn);
     let is_chapter = player.scenario_key().and_then(chapter).is_some();
     if room == Room::Learn && !is_chapter {
-        let kept = browser::load(CHAPTER).and_then(|key| chapter(&key));
-        let Some(file) = chapter_file(kept.unwrap_or(1)) else {
-            return;
-        };
+        let file = kept_chapter();
         if player.with(|run, _| run.frontier() == 0) {
             return open(player, file.key);
         }
@@ -33,6 +30,12 @@ pub fn enter(player: &Player, room: Room) {
     } else if room == Room::Explore && is_chapter && player.with(|run, _| has_just_begun(run)) {
         player.leave_branch();
     }
+}
+
+/// The chapter that the reader has come to.
+pub fn kept_chapter() -> &'static ScenarioFile {
+    let kept = browser::load(CHAPTER).and_then(|key| chapter(&key));
+    kept.and_then(chapter_file).unwrap_or(&scenarios::LIST[0])
 }
 
 /// Whether nothing was done, and only the first sentence was read.

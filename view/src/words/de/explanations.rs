@@ -14,6 +14,7 @@ pub(in crate::words) const WHY: Why = Why {
     pause: "zum Fragen anhalten oder etwas auswählen.",
     go: "Zu diesem Moment",
     asked: text("Warum {0}"),
+    no_progress: "hängt, steht still, kein Fortschritt, kein Leader",
     event: "ist das geschehen?",
     election: text("hat Server {0} eine Wahl begonnen?"),
     refusal: text("hat Server {0} abgelehnt?"),

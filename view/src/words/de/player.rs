@@ -190,7 +190,7 @@ pub(in crate::words) const COMMANDS: Commands = Commands {
     logs: named("Logs", "Einträge Index Commit"),
     events: named("Ereignisse", "Verlauf suchen Liste"),
     values: named("Werte", "Zustand Schlüssel Sitzungen"),
-    requests: named("Aufträge", "Clients Operationen hängt"),
+    requests: named("Aufträge", "Clients Operationen"),
     coming: named("Was als Nächstes kommt", "Zukunft"),
     metrics: named("Messwerte", "Latenz Verfügbarkeit Durchsatz"),
     properties: named("Eigenschaften", "Prüfungen Sicherheit Linearisierbarkeit"),

@@ -66,7 +66,7 @@ pub(in crate::words) const SITUATIONS: Situations = Situations {
     writes_stopped: "Kein Schreiben",
     so_long: text("{0} lang"),
     never: "nie",
-    caught_up: "Alle gleichauf",
+    caught_up: "Laufende Server gleichauf",
     after: text("nach {0}"),
     at_once: "sofort",
     longest_wait: "Längste Antwort",
@@ -176,5 +176,5 @@ pub(in crate::words) const SITUATIONS: Situations = Situations {
     stop: text("Server {0} abschalten"),
     switch_on: "Wieder einschalten",
     end_joint: "Den neuen Mitgliedern überlassen",
-    send_to_leader: "An den Leader senden",
+    send_to_leader: "An den aktuellen Leader senden",
 };

@@ -14,6 +14,7 @@ pub(in crate::words) const WHY: Why = Why {
     pause: "pause, or select something, to ask.",
     go: "Go to this moment",
     asked: text("Why {0}"),
+    no_progress: "stuck, hangs, no progress, no leader",
     event: "did this happen?",
     election: text("did server {0} start an election?"),
     refusal: text("did server {0} refuse?"),

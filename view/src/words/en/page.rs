@@ -215,5 +215,6 @@ pub(in crate::words) const BRANCHES: Branches = Branches {
     count: text("Branch: {0} ({1})"),
     only: text("Branch: {0}"),
     left: text("left “{0}” at {1}"),
+    without: text("without {0}"),
     healed: "healed for good",
 };

@@ -196,7 +196,7 @@ pub(in crate::words) const COMMANDS: Commands = Commands {
     logs: named("Logs", "entries index commit"),
     events: named("Events", "history search list find"),
     values: named("Values", "state machine keys sessions stale read"),
-    requests: named("Requests", "clients operations lost write latency stuck"),
+    requests: named("Requests", "clients operations latency"),
     coming: named("What comes next", "schedule future"),
     metrics: named("Metrics", "latency availability throughput charts"),
     properties: named(

@@ -66,7 +66,7 @@ pub(in crate::words) const SITUATIONS: Situations = Situations {
     writes_stopped: "Writes stopped",
     so_long: text("for {0}"),
     never: "never",
-    caught_up: "All caught up",
+    caught_up: "Live servers caught up",
     after: text("after {0}"),
     at_once: "at once",
     longest_wait: "Longest wait",
@@ -174,5 +174,5 @@ pub(in crate::words) const SITUATIONS: Situations = Situations {
     stop: text("Stop server {0}"),
     switch_on: "Switch it on again",
     end_joint: "Leave it to the new members",
-    send_to_leader: "Send it to the leader",
+    send_to_leader: "Send it to the current leader",
 };
