@@ -119,8 +119,9 @@ pub(crate) fn run(dist: &Path, kind: Kind, filter: &str, views: bool) -> Step {
     let wanted = all.filter(asked);
     let (skipped, mut wanted): (Vec<&Test>, Vec<&Test>) =
         wanted.partition(|test| obstacle(test, kind).is_some());
-    // Windows that look the same are used again.
-    wanted.sort_by_key(|test| (test.look.touch, test.look.calm, test.look.width));
+    // Windows that look the same are used again. Phones are first: theirs is a long test, which
+    // would be left running alone.
+    wanted.sort_by_key(|test| (!test.look.touch, test.look.calm, test.look.width));
     for test in &skipped {
         let why = obstacle(test, kind).unwrap_or_default();
         println!("test {} ... skipped in {kind}: {why}", test.name);

@@ -1,4 +1,5 @@
-//! Everything that CI runs, in steps: two groups side by side, then the rest.
+//! Everything that CI runs, in steps: two groups side by side, then the browsers, and
+//! meanwhile what nobody waits for.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -20,7 +21,7 @@ pub(crate) struct Step {
 }
 
 /// Lints and native tests.
-const FIRST: [Step; 5] = [
+const FIRST: [Step; 4] = [
     Step {
         name: "check",
         what: "format, lints, documentation, versions, tidiness",
@@ -41,19 +42,21 @@ const FIRST: [Step; 5] = [
         what: "the core without a standard library, for two targets",
         run: no_std,
     },
+];
+
+/// It uses one core most of the time, and runs at the same time as [`FIRST`].
+const BESIDE: [Step; 1] = [Step {
+    name: "build",
+    what: "the page as it is published, and what it may weigh",
+    run: || page::build().and_then(|()| size::check()),
+}];
+
+/// No other step needs these: they get the time that browsers leave unused while they wait.
+const MEANWHILE: [Step; 2] = [
     Step {
         name: "benchmarks",
         what: "everything that measures is compiled, and nothing is measured",
         run: bench::compile,
-    },
-];
-
-/// Builds that use one core most of the time. They run at the same time as [`FIRST`].
-const BESIDE: [Step; 2] = [
-    Step {
-        name: "build",
-        what: "the page as it is published, and what it may weigh",
-        run: || page::build().and_then(|()| size::check()),
     },
     Step {
         name: "release",
@@ -62,7 +65,7 @@ const BESIDE: [Step; 2] = [
     },
 ];
 
-/// Steps that need the results of both groups, or the machine to themselves.
+/// Steps that need the results of [`FIRST`] and [`BESIDE`].
 const LAST: [Step; 7] = [
     Step {
         name: "site",
@@ -103,7 +106,7 @@ const LAST: [Step; 7] = [
 
 /// Runs the steps of CI whose name contains `only`.
 pub(crate) fn run(only: Option<&str>, list: bool) -> Outcome {
-    let all = [&FIRST[..], &BESIDE, &LAST].concat();
+    let all = [&FIRST[..], &BESIDE, &LAST, &MEANWHILE].concat();
     if list || only.is_some() {
         return run_steps("test", &all, only, list);
     }
@@ -116,27 +119,34 @@ pub(crate) fn run(only: Option<&str>, list: bool) -> Outcome {
         let outcome = steps.try_for_each(take);
         outcome.inspect_err(|_| failed.store(true, Ordering::Relaxed))
     };
-    std::thread::scope(|scope| {
-        let beside = scope.spawn(|| until_one_fails(&BESIDE, &|step| take_beside(&xtask, step)));
-        let first = until_one_fails(&FIRST, &|step| take("test", step));
-        if !beside.is_finished() {
-            println!("\nWaiting for what runs in the background.");
-        }
-        match (first, beside.join().map_err(|_| "a step panicked")?) {
-            (Err(one), Err(other)) => Err(format!("{one}\n\n{other}")),
-            (first, beside) => first.and(beside),
-        }
-    })?;
-    until_one_fails(&LAST, &|step| take("test", step))?;
+    let side_by_side = |steps: &[Step], others: &[Step], is_urgent: bool| {
+        std::thread::scope(|scope| {
+            let apart = |step: &Step| take_apart(&xtask, step, is_urgent);
+            let others = scope.spawn(move || until_one_fails(others, &apart));
+            let first = until_one_fails(steps, &|step| take("test", step));
+            if !others.is_finished() {
+                println!("\nWaiting for what runs in the background.");
+            }
+            match (first, others.join().map_err(|_| "a step panicked")?) {
+                (Err(one), Err(other)) => Err(format!("{one}\n\n{other}")),
+                (first, others) => first.and(others),
+            }
+        })
+    };
+    side_by_side(&FIRST, &BESIDE, true)?;
+    side_by_side(&LAST, &MEANWHILE, false)?;
     println!("\nxtask: {} passed, 0 failed", all.len());
     Ok(())
 }
 
 /// Takes a step in a process of its own, so that what it says stays in one piece.
-fn take_beside(xtask: &Path, step: &Step) -> Outcome {
-    let output = Command::new(xtask)
-        .args(["test", "--only", step.name])
-        .output();
+fn take_apart(xtask: &Path, step: &Step, is_urgent: bool) -> Outcome {
+    let mut command = Command::new(xtask);
+    if !is_urgent && cfg!(unix) {
+        command = Command::new("nice");
+        command.args(["-n", "19"]).arg(xtask);
+    }
+    let output = command.args(["test", "--only", step.name]).output();
     let output = output.map_err(|error| format!("{}: {error}", step.name))?;
     let said = String::from_utf8_lossy(&output.stdout);
     if !output.status.success() {
@@ -269,6 +279,8 @@ fn parts(variable: &str, driver: PathBuf) -> Outcome {
         tools::WASM,
     ]);
     command.args(["--test", "digests", "--test", "page"]);
+    // They run for seconds, and optimizing them takes minutes.
+    command.args(["--config", "profile.test.opt-level=0"]);
     // The runner takes the first driver of which it hears.
     for other in ["CHROMEDRIVER", "GECKODRIVER"] {
         command.env_remove(other);
