@@ -112,7 +112,7 @@ fn to_the_course(ui: &Ui) -> Html {
     });
     html! {
         if came_from_one {
-            <button type="button" class="plain" data-does="back-to-the-course" onclick={ui.press(Command::Scenario(learn::kept_chapter().key))}>{ words::break_it().back_to_the_course }</button>
+            <button type="button" class="plain to-course" data-does="back-to-the-course" onclick={ui.press(Command::Scenario(learn::kept_chapter().key))}>{ words::break_it().back_to_the_course }</button>
         }
     }
 }
