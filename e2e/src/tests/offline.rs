@@ -51,6 +51,15 @@ impl Drop for Copy {
     }
 }
 
+/// Opens the page anew. WebKit's driver may answer before the last one is gone, which must not
+/// be taken for the new one.
+fn visit(browser: &Browser<'_>, address: &str) -> Step {
+    browser.go("about:blank")?;
+    browser.wait("an empty window", "return typeof raftworks === 'undefined'")?;
+    browser.go(address)?;
+    browser.wait_ready()
+}
+
 /// Waits until the worker stands by. Chromium looks for newer ones only when it has
 /// nothing better to do, and a page that plays on a busy machine is better.
 fn wait_kept(browser: &Browser<'_>) -> Step {
@@ -66,14 +75,11 @@ fn wait_kept(browser: &Browser<'_>) -> Step {
 fn offline(browser: &Browser<'_>, server: &Server) -> Step {
     let own = Server::start(server.folder())?;
     let page = own.url("index.html");
-    browser.go(&page)?;
-    browser.wait_ready()?;
+    visit(browser, &page)?;
     wait_kept(browser)?;
     drop(own);
     for address in [page.clone(), page.replace("index.html", "")] {
-        browser.go("about:blank")?;
-        browser.go(&address)?;
-        browser.wait_ready()?;
+        visit(browser, &address)?;
         browser.run("raftworks.pause(); raftworks.seekTime(700000)")?;
         equal(
             "event",
@@ -97,8 +103,7 @@ fn offline(browser: &Browser<'_>, server: &Server) -> Step {
 fn update(browser: &Browser<'_>, server: &Server) -> Step {
     let copy = Copy::of(server.folder(), &format!("update-{}", browser.kind()))?;
     let own = Server::start(&copy.0)?;
-    browser.go(&own.url("index.html"))?;
-    browser.wait_ready()?;
+    visit(browser, &own.url("index.html"))?;
     wait_kept(browser)?;
     let caches =
         "return caches.keys().then(names => names.filter(name => name.startsWith('raftworks ')))";
@@ -115,15 +120,13 @@ fn update(browser: &Browser<'_>, server: &Server) -> Step {
         "const VERSION = \"newer",
     )?;
     // This visit still sees the version that was kept, and fetches the new one.
-    browser.go(&own.url("index.html"))?;
-    browser.wait_ready()?;
+    visit(browser, &own.url("index.html"))?;
     browser.run("raftworks.pause()")?;
     let is_newer = "return 'newer' in document.getElementById('app').dataset";
     equal("newer already", browser.run(is_newer)?, false.into())?;
     let newer = "return caches.keys().then(names => names.length === 1 && names[0].startsWith('raftworks newer'))";
     browser.wait("the new version, and the end of the old one", newer)?;
-    browser.go(&own.url("index.html"))?;
-    browser.wait_ready()?;
+    visit(browser, &own.url("index.html"))?;
     equal("newer", browser.run(is_newer)?, true.into())?;
     equal(
         "caches",
@@ -136,17 +139,14 @@ fn embed(browser: &Browser<'_>, server: &Server) -> Step {
     // A place of its own, where nobody has been.
     let own = Server::start(server.folder())?;
     let address = own.url("embed.html?scenario=clean-election&autoplay=0");
-    browser.go(&address)?;
-    browser.wait_ready()?;
+    visit(browser, &address)?;
     let kept = "return Promise.all([navigator.serviceWorker.getRegistrations(), caches.keys()]).then(lists => lists.map(list => list.length))";
     equal("kept", browser.run(kept)?, serde_json::json!([0, 0]))?;
     // Where the page has been visited, its worker does not answer for the embed.
-    browser.go(&own.url("index.html"))?;
-    browser.wait_ready()?;
+    visit(browser, &own.url("index.html"))?;
     wait_kept(browser)?;
     browser.run("return caches.keys().then(async names => { const cache = await caches.open(names[0]); await cache.put('style.css', new Response('body { display: none }', { headers: { 'Content-Type': 'text/css' } })); })")?;
-    browser.go(&address)?;
-    browser.wait_ready()?;
+    visit(browser, &address)?;
     let display = browser.run("return getComputedStyle(document.body).display")?;
     equal("the style from the network", display, "block".into())
 }

@@ -279,6 +279,10 @@ fn compared(browser: &Browser<'_>, _: &Server) -> Step {
 
 fn dials(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-key=link-1-2]")?;
+    browser.wait(
+        "its menu",
+        "return !!document.querySelector('[data-part=verbs]')",
+    )?;
     browser.press(&["Enter"])?;
     let dial = "[data-dial=loss]";
     let (x, y) = browser.middle(dial)?;
