@@ -10,6 +10,14 @@ use raftworks_sim::{Address, Body, Brief, Flight, Marks, MessageKind, Packet};
 use super::Selection;
 use super::diagram::lane_of;
 
+/// The lane of a server or a client: the servers first, then the clients.
+pub(crate) fn lane_of_end(end: Address, servers: usize) -> usize {
+    match end {
+        Address::Server(id) => lane_of(id),
+        Address::Client(id) => servers + id.0 as usize,
+    }
+}
+
 /// What a part of a view shows: lanes, and entries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Pointed {
@@ -58,10 +66,7 @@ impl Pointed {
 
     /// What is selected, if it is somewhere.
     pub fn selection(selection: Selection, servers: usize) -> Option<Pointed> {
-        let lane = |end| match end {
-            Address::Server(id) => lane_of(id),
-            Address::Client(id) => servers + id.0 as usize,
-        };
+        let lane = |end| lane_of_end(end, servers);
         match selection {
             Selection::Server(id) => Some(Pointed::lane(lane_of(id))),
             Selection::Client(id) => Some(Pointed::lane(servers + id as usize)),

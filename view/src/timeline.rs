@@ -374,11 +374,13 @@ mod tests {
 
     #[test]
     fn a_candidate_that_is_cut_off_ends_no_term() {
-        let text = "servers 3\nuntil 3s\nat 500ms isolate follower\n";
-        let bands = timeline(&run_of(text, 3_000_000)).bands;
-        assert!(
-            bands.iter().any(|it| it.led && it.width > 0.8 * WIDTH),
-            "{bands:?}"
-        );
+        for clients in ["", "client pause 20ms\n"] {
+            let text = format!("servers 3\nuntil 3s\n{clients}at 500ms isolate follower\n");
+            let bands = timeline(&run_of(&text, 3_000_000)).bands;
+            assert!(
+                bands.iter().any(|it| it.led && it.width > 0.8 * WIDTH),
+                "{bands:?}"
+            );
+        }
     }
 }

@@ -5,7 +5,7 @@ use raftworks_sim::{Address, Flight, MessageId, Term, World};
 
 use super::svg::{Anchor, Drawing};
 use super::{Layout, Moves, Part, Point};
-use crate::pointed::Pointed;
+use crate::pointed::{Pointed, lane_of_end};
 use crate::{Selection, term_class, words};
 
 /// With more messages than this, those of one direction are one.
@@ -33,10 +33,7 @@ pub(super) fn is_crowded(world: &World) -> bool {
 pub(super) fn by_direction(world: &World) -> impl Iterator<Item = (Ends, Vec<&Flight>)> {
     let servers = world.hosts().len();
     let lanes = servers + world.clients().len();
-    let lane = |end| match end {
-        Address::Server(id) => crate::diagram::lane_of(id),
-        Address::Client(id) => servers + id.0 as usize,
-    };
+    let lane = |end| lane_of_end(end, servers);
     let mut all = vec![Vec::new(); lanes * lanes];
     for flight in world.flights() {
         let MessageId { from, to, .. } = flight.id;
