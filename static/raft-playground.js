@@ -1,6 +1,6 @@
 // <raft-playground scenario="leader-crash" start="0.6s"></raft-playground>: a living Raft
 // cluster in a page. This script makes the frame that the player lives in and talks to it;
-// it touches nothing else. Documented in docs/in-your-page.md.
+// it touches nothing else. Documented in docs/embed-web-page.md.
 
 const HERE = new URL("./", import.meta.url).href;
 const VERSION = 1;

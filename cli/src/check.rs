@@ -17,7 +17,7 @@ pub(crate) struct CheckArguments {
     /// Scenario files (see docs/scenarios.md).
     #[arg(required = true)]
     files: Vec<PathBuf>,
-    /// Print what was found as JSON (see docs/command-line.md).
+    /// Print what was found as JSON (see docs/cli.md).
     #[arg(long)]
     json: bool,
 }

@@ -42,7 +42,7 @@ pub(crate) struct ExploreArguments {
     /// How many seeds make a line, and are lost at most when a machine is.
     #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u64).range(1..))]
     chunk: u64,
-    /// Write a line per chunk to this file (see docs/command-line.md).
+    /// Write a line per chunk to this file (see docs/cli.md).
     #[arg(long, value_name = "FILE.jsonl")]
     json_lines: Option<PathBuf>,
     /// Go on with that file: explore only what it lacks.
@@ -51,7 +51,7 @@ pub(crate) struct ExploreArguments {
     /// Make the first failure of each kind small, and write it into this folder.
     #[arg(long, value_name = "FOLDER")]
     shrink: Option<PathBuf>,
-    /// Print what came out as JSON (see docs/command-line.md).
+    /// Print what came out as JSON (see docs/cli.md).
     #[arg(long)]
     json: bool,
 }

@@ -65,7 +65,7 @@ enum Command {
     Picture(picture::PictureArguments),
     /// Print the share link of a moment: the page shows it, and `run --link` replays it.
     Link(link::LinkArguments),
-    /// Let scenarios live in a book: mdBook calls this (see docs/in-your-book.md).
+    /// Let scenarios live in a book: mdBook calls this (see docs/embed-docs.md).
     Mdbook(mdbook::MdbookArguments),
     /// Write every event of a run: for `raftworks import`, or for other tools.
     Trace(trace::TraceArguments),

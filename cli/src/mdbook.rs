@@ -3,7 +3,7 @@
 //! <https://rust-lang.github.io/mdBook/for_developers/preprocessors.html>.
 //!
 //! A block that begins with `raft play` becomes the element `<raft-playground>`, with a
-//! picture for readers without scripts and for paper. Documented in `docs/in-your-book.md`.
+//! picture for readers without scripts and for paper. Documented in `docs/embed-docs.md`.
 
 use std::fmt::Write as _;
 use std::io;

@@ -17,7 +17,7 @@ pub(crate) struct MergeArguments {
     /// The seeds that must be there; what is missing makes the exit code 1.
     #[arg(long, value_name = "A..B", value_parser = parse_seeds)]
     seeds: Option<Seeds>,
-    /// Print what came out as JSON (see docs/command-line.md).
+    /// Print what came out as JSON (see docs/cli.md).
     #[arg(long)]
     json: bool,
 }

@@ -6,18 +6,18 @@ use std::process::Command;
 
 use crate::common::{raftworks, stdout};
 
-const DOCUMENT: &str = include_str!("../../docs/command-line.md");
+const DOCUMENT: &str = include_str!("../../docs/cli.md");
 
 /// Those whose commands are run.
 const DOCUMENTS: [&str; 8] = [
     DOCUMENT,
-    include_str!("../../docs/quorums.md"),
+    include_str!("../../docs/size-a-cluster.md"),
     include_str!("../../docs/threats.md"),
-    include_str!("../../docs/worlds.md"),
-    include_str!("../../docs/judge-your-own.md"),
-    include_str!("../../docs/many-machines.md"),
+    include_str!("../../docs/crdts.md"),
+    include_str!("../../docs/check-traces.md"),
+    include_str!("../../docs/fuzz-on-many-machines.md"),
     include_str!("../../docs/measure.md"),
-    include_str!("../../docs/reproduce-an-incident.md"),
+    include_str!("../../docs/reproduce-an-outage.md"),
 ];
 
 /// A command of the document, and what it is said to print.
@@ -166,7 +166,7 @@ fn every_command_and_option_is_documented() {
     for command in commands {
         assert!(
             DOCUMENT.contains(&format!("raftworks {command}")),
-            "{command} is not in docs/command-line.md"
+            "{command} is not in docs/cli.md"
         );
         let help = stdout(&raftworks(&[&command, "-h"]));
         let words = help
@@ -175,7 +175,7 @@ fn every_command_and_option_is_documented() {
         for word in words {
             let option = word.trim_end_matches([',', '.', ')', ']']);
             let known = option == "--help" || DOCUMENT.contains(option);
-            assert!(known, "{command} {option} is not in docs/command-line.md");
+            assert!(known, "{command} {option} is not in docs/cli.md");
         }
     }
 }

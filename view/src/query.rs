@@ -3,7 +3,7 @@
 //!
 //! A condition is a key with values, and other words are looked for in the sentence of
 //! an event. What can be said from an event's outline is asked first, so that few
-//! events have to be repeated in full. Documented in `docs/search.md`.
+//! events have to be repeated in full. Documented in `docs/event-filter.md`.
 
 mod read;
 

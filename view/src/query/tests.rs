@@ -292,7 +292,7 @@ fn a_form_writes_the_line() {
 /// The document says what there is.
 #[test]
 fn the_document_names_every_word() {
-    let text = include_str!("../../../docs/search.md");
+    let text = include_str!("../../../docs/event-filter.md");
     let keys = KEYS.iter().map(|(name, _)| format!("| `{name}:"));
     let names = classes()
         .chain(reasons(false))

@@ -46,7 +46,7 @@ fn Figure(ui: &Ui) -> Html {
                 <p class="quiet">{ words.fitted }</p>
                 <div class="do">
                     <Save name="figure-16" again={COMMAND} made={Rc::clone(&results) as Rc<dyn Saved>} />
-                    <a class="plain" href="elections.html" target="_blank" rel="noopener">{ words::labs().how }</a>
+                    <a class="plain" href="failover.html" target="_blank" rel="noopener">{ words::labs().how }</a>
                 </div>
             </section>
             <section class="picture">
