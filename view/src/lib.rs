@@ -18,6 +18,7 @@ pub mod diagram;
 pub mod editor;
 pub mod elections;
 pub mod embedding;
+pub mod escape;
 pub mod events;
 pub mod fixed;
 pub mod gate;
