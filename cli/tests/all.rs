@@ -3,7 +3,7 @@
 mod check;
 mod common;
 mod document;
-mod explore;
+mod fuzz;
 mod incident;
 mod lab;
 mod link;
