@@ -1,26 +1,24 @@
-//! The rules of Raft that can be taken away from it (*ablated*), to see what
-//! they are good for.
+//! Rules of Raft that can be disabled (*ablated*) to show why each one is needed.
 //!
-//! Each place in the algorithm that a rule governs asks [`Config::keeps`]. That is
-//! true, at no cost, unless the crate is built with the feature `ablation`: then
-//! `Config::broken` says which rules do not hold, and without it there is nothing
-//! to say it with. A server that lacks a rule still never panics: what it does is
-//! wrong, and its state may be no state of Raft, but it is a state.
+//! Code that implements a rule calls [`Config::keeps`]. Without the `ablation` feature,
+//! that call is a constant `true` and rules cannot be disabled. With the feature,
+//! `Config::broken` lists the disabled rules. A server with a disabled rule behaves
+//! incorrectly and may reach states that Raft forbids, but it must never panic.
 
 use crate::config::Config;
 
-/// Declares the rules by groups, each with its stable name.
+/// Declares the rules, with their groups and stable names.
 macro_rules! rules {
     ($($(#[$about:meta])* $group:ident { $($(#[$doc:meta])* $rule:ident = $name:literal,)+ })+) => {
-        /// One requirement of the algorithm. The documentation of each says what
-        /// it asks for, where it comes from ("§" is a section of the extended paper),
-        /// and what happens without it.
+        /// A requirement of the Raft algorithm. Each variant documents the requirement,
+        /// its source ("§" refers to the extended Raft paper) and what goes wrong
+        /// without it.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
         pub enum Rule {
             $($($(#[$doc])* $rule,)+)+
         }
 
-        /// What a rule is about.
+        /// The part of the algorithm that a rule belongs to.
         #[cfg(feature = "ablation")]
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
         pub enum RuleGroup {
@@ -29,17 +27,17 @@ macro_rules! rules {
 
         #[cfg(feature = "ablation")]
         impl Rule {
-            /// All rules, group by group.
+            /// All rules, ordered by group.
             pub const ALL: &[Rule] = &[$($(Rule::$rule,)+)+];
 
-            /// Its name, which stays the same for ever: small letters and hyphens.
+            /// Returns the rule's stable name, in kebab case.
             pub const fn name(self) -> &'static str {
                 match self {
                     $($(Rule::$rule => $name,)+)+
                 }
             }
 
-            /// What it is about.
+            /// Returns the rule's group.
             pub const fn group(self) -> RuleGroup {
                 match self {
                     $($(Rule::$rule)|+ => RuleGroup::$group,)+
@@ -50,222 +48,236 @@ macro_rules! rules {
 }
 
 rules! {
-    /// Who leads.
+    /// Leader election.
     Elections {
-        /// A voter refuses a candidate whose log is less up to date than its own
-        /// (§5.4.1). Without it, a leader may lack committed entries.
+        /// A voter refuses any candidate whose log is less up to date than its own (§5.4.1).
+        /// Without this rule, a new leader can be missing committed entries.
         VoteUpToDate = "vote-up-to-date",
-        /// Logs are compared by their last terms first, and by length only when those
-        /// are equal (§5.4.1). Without it, a long log of old entries beats a shorter
-        /// one with committed entries.
+        /// Voters compare logs by last term first, and by length only if the terms are equal
+        /// (§5.4.1). Without this rule, a long log of stale entries beats a shorter log that
+        /// holds committed entries.
         VoteByLastTerm = "vote-by-last-term",
-        /// A vote is saved (Figure 2, persistent state). Without it, a server that
-        /// restarts votes again in the same term, and two candidates win.
+        /// A server persists its vote across restarts (Figure 2). Without this rule, a
+        /// restarted server can vote again in the same term, so two candidates can win.
         SaveVote = "save-vote",
-        /// The current term is saved (Figure 2, persistent state). Without it, a
-        /// server that restarts lives through terms again, and votes in them again.
+        /// A server persists its current term across restarts (Figure 2). Without this rule, a
+        /// restarted server returns to an earlier term and can vote in it again.
         SaveTerm = "save-term",
-        /// A vote, and a request for one, leaves only when it is on the disk (§5.2,
-        /// Figure 2: "updated on stable storage before responding"). Without it, a
-        /// crash between the two makes room for a second vote.
+        /// A server persists its term and vote before it sends a vote or a vote request (§5.2,
+        /// Figure 2). Without this rule, a server that crashes before the write completes can
+        /// vote a second time.
         VoteAfterWrite = "vote-after-write",
-        /// One vote per term, first come first served (§5.2). Without it, two
-        /// candidates win one term.
+        /// A server votes for at most one candidate per term (§5.2). Without this rule, two
+        /// candidates can win the same term.
         OneVote = "one-vote",
-        /// A candidate gives its own vote to itself, and has none left (§5.2). Without
-        /// it, it counts its vote and gives it to somebody else, too.
+        /// A candidate votes for itself, so it cannot vote for another server in that term
+        /// (§5.2). Without this rule, a candidate counts its own vote and can also grant it to
+        /// a rival.
         VoteForSelf = "vote-for-self",
-        /// A vote stays given for the whole term, whatever is heard of its leader
-        /// (§5.2). Without it, a delayed request gets a second vote.
+        /// A server keeps its vote for the whole term, even after it hears from the leader
+        /// (§5.2). Without this rule, a delayed request can obtain a second vote.
         KeepVote = "keep-vote",
-        /// Only votes of the current term count (§5.1). Without it, late votes of an
-        /// earlier election win a later one.
+        /// A candidate counts only votes from its current term (§5.1). Without this rule,
+        /// delayed votes from an earlier election can win a later one.
         VotesOfThisTerm = "votes-of-this-term",
-        /// A voter counts once, however often its answer arrives (§5.2: votes from a
-        /// majority of the servers). Without it, a repeated message elects a leader.
+        /// A candidate counts each voter once, even if a response is duplicated (§5.2). Without
+        /// this rule, a duplicated message can elect a leader.
         CountVotersOnce = "count-voters-once",
-        /// A majority is more than half (§5.2). Without it, half of an even number
-        /// elects one leader, and the other half another.
+        /// A candidate needs a strict majority: exactly half of the votes is not enough (§5.2).
+        /// Without this rule, each half of an even-sized cluster can elect its own leader.
         StrictMajority = "strict-majority",
-        /// While joint, a candidate needs a majority of both sets of members (§6).
-        /// Without it, a majority of them all taken together is enough, which may be
-        /// one that the old members alone outvote.
+        /// During joint consensus, a candidate needs a majority of both the old and the new
+        /// configuration (§6). Without this rule, a majority of the two combined is enough, and
+        /// it may not overlap a majority of the old configuration.
         BothMajorities = "both-majorities",
-        /// Of requests for votes, only a vote that is given restarts the election timer
-        /// (Figure 2, followers). Without it, a server that cannot win keeps those
-        /// waiting that could.
+        /// A vote request resets the election timer only if the vote is granted (Figure 2).
+        /// Without this rule, a candidate that cannot win keeps the other servers from starting
+        /// an election.
         TimerAfterGrant = "timer-after-grant",
-        /// What a leader sends restarts the election timer (§5.2). Without it, elections
-        /// never end.
+        /// A follower resets its election timer whenever it hears from the current leader
+        /// (§5.2). Without this rule, followers keep deposing a healthy leader.
         TimerAfterAppend = "timer-after-append",
-        /// Election timeouts are random (§5.2). Without it, servers in lock step split
-        /// their votes again and again.
+        /// Election timeouts are randomized (§5.2). Without this rule, servers can time out
+        /// together and split the vote repeatedly.
         RandomTimeouts = "random-timeouts",
-        /// A higher term is adopted from answers, too (§5.1). Without it, a leader that
-        /// was deposed may never learn it.
+        /// A server adopts a higher term from responses as well as from requests (§5.1).
+        /// Without this rule, a deposed leader may never step down.
         TermsInAnswers = "terms-in-answers",
     }
-    /// How logs become alike.
+    /// Log replication.
     Replication {
-        /// A follower takes entries only if it has the one before them, of the same term
-        /// (§5.3). Without the comparison of terms, logs differ below equal entries.
+        /// A follower accepts entries only if its log matches the leader's at the preceding
+        /// index and term (§5.3). Without this rule, two logs can share an entry but differ
+        /// before it.
         MatchPrevious = "match-previous",
-        /// Only index 0 lies before the log (Figure 2: "first index is 1"): what follows the
-        /// first entry is compared with it. Without it, logs differ in their first entry.
+        /// The log consistency check also applies when the preceding entry is at index 1
+        /// (Figure 2). Without this rule, an off-by-one error lets logs differ in their first
+        /// entry.
         MatchFirst = "match-first",
-        /// Entries that are there already stay, and so does what follows them (Figure 2,
-        /// AppendEntries, step 3: only "if an existing entry conflicts"). Without it, a
-        /// late message removes what came after it.
+        /// A follower truncates its log only if an entry conflicts with the leader's (Figure
+        /// 2). Without this rule, a delayed message deletes the entries that were appended
+        /// after it was sent.
         KeepMatching = "keep-matching",
-        /// A conflicting entry is removed with all that follow it (Figure 2,
-        /// AppendEntries, step 3). Without it, what followed it stays below the new leader's
-        /// entries.
+        /// A follower deletes a conflicting entry and every entry after it (Figure 2). Without
+        /// this rule, stale entries remain after the new leader's entries.
         RemoveTail = "remove-tail",
-        /// A message of an older term is refused (§5.1). Without it, a leader that was
-        /// replaced goes on changing logs.
+        /// A server rejects requests from an earlier term (§5.1). Without this rule, a deposed
+        /// leader can still modify its former followers' logs.
         RefuseOldTerms = "refuse-old-terms",
-        /// An acknowledgement covers what the message verified, and not what else the
-        /// log holds (§5.3). Without it, entries count that the leader never compared.
+        /// A follower acknowledges only the entries that the request verified, not its whole
+        /// log (§5.3). Without this rule, the leader counts entries that were never compared
+        /// with its own.
         AckVerified = "ack-verified",
-        /// matchIndex comes from the message that was answered (Figure 2, leaders). Without
-        /// it, an answer vouches for entries that were sent later and got lost.
+        /// The leader sets matchIndex from the acknowledged request, not from what it has sent
+        /// since (Figure 2). Without this rule, the leader counts entries that were sent later
+        /// and lost.
         MatchAnswered = "match-answered",
-        /// Only acknowledgements of the current term count (§5.1). Without it, one that
-        /// is late vouches for entries that were removed since.
+        /// The leader ignores acknowledgements from earlier terms (§5.1). Without this rule, a
+        /// delayed acknowledgement counts for entries that have since been replaced.
         AcksOfThisTerm = "acks-of-this-term",
-        /// A new leader knows nothing of its followers' logs: matchIndex starts at 0
-        /// (Figure 2, "reinitialized after election"). Without it, it counts what
-        /// followers had when it led before.
+        /// A new leader resets matchIndex to 0 for every follower (Figure 2). Without this
+        /// rule, a re-elected leader relies on acknowledgements from its earlier term.
         ForgetMatch = "forget-match",
-        /// A refusal moves nextIndex back only if it answers the latest question, and
-        /// never to or below matchIndex (§5.3). Without it, late refusals make the
-        /// leader send again what is acknowledged.
+        /// The leader ignores stale rejections, and always keeps nextIndex above matchIndex
+        /// (§5.3). Without this rule, a delayed rejection makes the leader resend acknowledged
+        /// entries.
         IgnoreOldRefusals = "ignore-old-refusals",
-        /// A refusal moves nextIndex back, so that the leader finds where the logs agree
-        /// (§5.3). Without it, a follower with other entries never gets the leader's.
+        /// After a rejection, the leader lowers nextIndex until it finds where the logs match
+        /// (§5.3). Without this rule, a follower with a divergent log never catches up.
         NextMovesBack = "next-moves-back",
-        /// Only the leader makes entries (§5.3). Without it, two different entries get the
-        /// same index and term.
+        /// Only the leader creates log entries (§5.3). Without this rule, two different entries
+        /// can have the same index and term.
         LeaderAppends = "leader-appends",
-        /// What a snapshot covers agrees with every leader (§7). Without it, a follower
-        /// takes a question about it for a conflict, and forgets what it acknowledged.
+        /// A follower treats the entries in its snapshot as matching the leader's log (§7).
+        /// Without this rule, a request that refers to a compacted entry looks like a conflict,
+        /// and the follower deletes entries that it has acknowledged.
         SnapshotMatches = "snapshot-matches",
     }
-    /// When an entry is certain.
+    /// Committing and applying entries.
     Commitment {
-        /// Only entries of the leader's own term are committed by counting (§5.4.2,
-        /// Figure 8). Without it, a later leader may overwrite them.
+        /// The leader commits by counting replicas only for entries from its current term
+        /// (§5.4.2, Figure 8). Without this rule, a later leader can overwrite a committed
+        /// entry.
         CommitOwnTerm = "commit-own-term",
-        /// It takes a majority to commit (§5.3). Without it, one server less is enough.
+        /// An entry is committed only after a majority has stored it (§5.3). Without this rule,
+        /// the leader commits with one server fewer than a majority.
         CommitMajority = "commit-majority",
-        /// A follower commits no further than the message verified (Figure 2,
-        /// AppendEntries, step 5). Without it, it commits entries that conflict with the
-        /// leader's.
+        /// A follower never advances its commit index past the last entry that the request
+        /// verified (Figure 2). Without this rule, the follower can commit entries that
+        /// conflict with the leader's.
         CommitVerified = "commit-verified",
-        /// A refusal says nothing about what a follower has (§5.3). Without it, entries
-        /// count that the logs do not share.
+        /// The leader never advances matchIndex in response to a rejection (§5.3). Without this
+        /// rule, the leader counts entries that the follower does not have.
         RefusalIsNoMatch = "refusal-is-no-match",
-        /// Entries are applied when they are committed (§5.3). Without it, a leader applies
-        /// them at once, and answers its clients for what may never be.
+        /// A server applies an entry only after it is committed (§5.3). Without this rule, the
+        /// leader applies entries immediately and reports success for writes that may be lost.
         ApplyCommitted = "apply-committed",
-        /// A follower acknowledges entries that are on its disk (§5.3; dissertation 10.2.1).
-        /// Without it, a crash loses what was counted.
+        /// A follower persists entries before it acknowledges them (§5.3; dissertation 10.2.1).
+        /// Without this rule, a crash can lose entries that the leader has already counted.
         AckAfterWrite = "ack-after-write",
-        /// A leader counts itself for what is on its own disk (dissertation 10.2.1). Without
-        /// it, its crash may leave an entry without its majority.
+        /// The leader counts itself toward a majority only for entries that it has persisted
+        /// (dissertation 10.2.1). Without this rule, a leader crash can leave a committed entry
+        /// on a minority of the disks.
         CountOwnWrites = "count-own-writes",
-        /// A server that starts takes nothing in its log for committed (Figure 2, volatile
-        /// state). Without it, it applies what a leader may still remove.
+        /// A restarted server does not assume that the entries in its log are committed (Figure
+        /// 2). Without this rule, the server applies entries that a leader may still overwrite.
         RestartUncommitted = "restart-uncommitted",
-        /// A new leader begins with an entry of its own (§8). Without it, entries of older
-        /// terms, and reads, wait for the next write.
+        /// A new leader appends a no-op entry at the start of its term (§8). Without this rule,
+        /// reads and entries from earlier terms have to wait for the next write.
         Noop = "noop",
     }
-    /// What clients are told.
+    /// Client interaction.
     Clients {
-        /// Before a leader answers a read, a majority confirms that it leads (§8;
-        /// dissertation 6.4). Without it, one that was replaced answers from the past.
+        /// The leader confirms its leadership with a majority before it serves a read (§8;
+        /// dissertation 6.4). Without this rule, a deposed leader serves stale reads.
         ConfirmReads = "confirm-reads",
-        /// A new leader answers reads only when an entry of its own term is committed (§8;
-        /// dissertation 6.4, step 1). Without it, it does not know yet what is committed.
+        /// A new leader serves reads only after it has committed an entry from its own term
+        /// (§8; dissertation 6.4). Without this rule, the leader can serve a read from an
+        /// outdated commit index.
         ReadOwnTerm = "read-own-term",
-        /// It takes a majority to confirm a read (dissertation 6.4). Without it, one server
-        /// less is enough.
+        /// The leadership check for a read requires responses from a majority (dissertation
+        /// 6.4). Without this rule, the leader serves the read with one server fewer than a
+        /// majority.
         ReadMajority = "read-majority",
-        /// A lease ends an election timeout after a majority answered (dissertation 6.4.1).
-        /// Without it, a leader that was cut off answers from the past.
+        /// A lease expires within one election timeout of the last heartbeat that a majority
+        /// acknowledged (dissertation 6.4.1). Without this rule, an isolated leader serves
+        /// stale reads.
         LeaseEnds = "lease-ends",
-        /// A lease ends when leadership is handed on (dissertation 6.4.1). Without it, the old
-        /// leader answers while the new one writes.
+        /// The leader gives up its lease when it transfers leadership (dissertation 6.4.1).
+        /// Without this rule, the old leader serves reads while the new leader commits writes.
         LeaseEndsWithTransfer = "lease-ends-with-transfer",
-        /// With leases, a server that restarts gives no vote for an election timeout: it may
-        /// have promised that (dissertation 6.4.1). Without it, a leader is elected within
-        /// another one's lease.
+        /// With lease reads enabled, a restarted server waits one election timeout before it
+        /// votes (dissertation 6.4.1). Without this rule, a new leader can be elected while the
+        /// old leader's lease is still valid.
         LeaseOutlivesRestart = "lease-outlives-restart",
     }
-    /// Who takes part, and snapshots.
+    /// Membership changes and snapshots.
     Membership {
-        /// A leader changes the members only after it committed an entry of its own term
-        /// (the correction of July 2015 to dissertation 4.1). Without it, two leaders change
-        /// the same members in different ways.
+        /// A leader starts a membership change only after it has committed an entry from its
+        /// own term (dissertation 4.1, corrected 2015). Without this rule, two leaders can make
+        /// conflicting changes to the same configuration.
         ChangeInOwnTerm = "change-in-own-term",
-        /// One change at a time: the next one waits until the one before is committed
-        /// (dissertation 4.1). Without it, majorities of the two need not meet.
+        /// A membership change starts only after the previous one is committed (dissertation
+        /// 4.1). Without this rule, the majorities of the first and last configurations may not
+        /// overlap.
         OneChange = "one-change",
-        /// The joint configuration is left when it is committed (§6). Without it, the new
-        /// members decide while a majority of the old ones knows nothing of them.
+        /// The leader leaves joint consensus only after the joint configuration is committed
+        /// (§6). Without this rule, the new servers can make decisions before a majority of the
+        /// old servers knows about them.
         LeaveCommitted = "leave-committed",
-        /// The latest configuration in the log counts, committed or not (§6). Without it, a
-        /// leader decides by members that a majority has moved on from.
+        /// A server uses the latest configuration in its log, whether or not it is committed
+        /// (§6). Without this rule, a new leader can use a configuration that a majority has
+        /// already replaced.
         LatestConfiguration = "latest-configuration",
-        /// A snapshot holds the configuration (§7). Without it, a server that begins with one
-        /// takes the first members for the present ones.
+        /// Snapshots include the cluster configuration (§7). Without this rule, a server that
+        /// restores a snapshot reverts to the initial configuration.
         ConfigurationInSnapshot = "configuration-in-snapshot",
-        /// A snapshot that replaces a log replaces the configurations in it (§7). Without
-        /// it, one that was never committed goes on counting.
+        /// When a snapshot replaces the log, the server also discards the configurations in
+        /// that log (§7). Without this rule, an uncommitted configuration stays in effect.
         SnapshotDropsConfiguration = "snapshot-drops-configuration",
-        /// A snapshot that covers less than is committed here is not installed (§7). Without
-        /// it, a late one takes away what was acknowledged.
+        /// A follower ignores a snapshot that ends at or before its commit index (§7). Without
+        /// this rule, a delayed snapshot erases entries that the follower has acknowledged.
         NewerSnapshots = "newer-snapshots",
-        /// A server that is being removed campaigns until its removal is committed
-        /// (dissertation 4.2.2). Without it, nobody may be able to win.
+        /// A server that is being removed can still start elections until its removal is
+        /// committed (dissertation 4.2.2). Without this rule, the cluster can be left with no
+        /// server that can win an election.
         RemovedCampaigns = "removed-campaigns",
     }
 }
 
-/// The rules that do not hold.
+/// The set of disabled rules.
 #[cfg(feature = "ablation")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Rules {
     off: u64,
-    /// Those that did not hold at some time, too: what they did stays.
+    /// Rules that were disabled at any point. Re-enabling a rule does not undo its effects.
     ever_off: u64,
 }
 
 #[cfg(feature = "ablation")]
 impl Rules {
-    /// Every rule holds, and always did.
+    /// The empty set: no rule has ever been disabled.
     pub const NONE: Rules = Rules {
         off: 0,
         ever_off: 0,
     };
 
-    /// Whether this rule does not hold.
+    /// Returns whether `rule` is currently disabled.
     pub const fn contains(self, rule: Rule) -> bool {
         self.off & (1 << rule as u32) != 0
     }
 
-    /// Whether this rule did not hold at some time.
+    /// Returns whether `rule` has ever been disabled.
     pub const fn ever_contained(self, rule: Rule) -> bool {
         self.ever_off & (1 << rule as u32) != 0
     }
 
-    /// Whether every rule holds, and always did.
+    /// Returns `true` if no rule has ever been disabled.
     pub const fn never_any(self) -> bool {
         self.ever_off == 0
     }
 
-    /// Switches a rule off or on.
+    /// Enables or disables a rule.
     pub const fn switch(&mut self, rule: Rule, on: bool) {
         let bit = 1 << rule as u32;
         if on {
@@ -278,8 +290,7 @@ impl Rules {
 }
 
 impl Config {
-    /// Whether a server with these settings follows this rule. Always, unless the
-    /// crate is built to break it.
+    /// Returns whether `rule` is enabled. Always `true` without the `ablation` feature.
     #[inline]
     #[cfg_attr(not(feature = "ablation"), allow(clippy::unused_self))]
     pub(crate) const fn keeps(&self, rule: Rule) -> bool {
@@ -293,8 +304,7 @@ impl Config {
         keeps
     }
 
-    /// Whether it follows all of them, and always did, so that Raft's theorems hold
-    /// and may be relied on.
+    /// Returns `true` if no rule has ever been disabled, so Raft's guarantees apply.
     #[inline]
     #[cfg_attr(not(feature = "ablation"), allow(clippy::unused_self))]
     pub(crate) const fn is_raft(&self) -> bool {

@@ -1,36 +1,38 @@
-//! The rules that can be switched off, in one list: those of the algorithm, which
-//! the core follows, and those that the machines around it follow.
+//! All rules that can be disabled: those of the algorithm, which the core implements,
+//! and those of the host application, which the simulator implements.
 //!
-//! `docs/rules.md` says of each what it asks for, who got it wrong, and which run
-//! shows what it is good for.
+//! `docs/rules.md` describes each rule and lists real bugs that broke it.
 
 use raftworks_core::{Rule as CoreRule, RuleGroup, Rules as CoreRules};
 
 use crate::order::sort_few_by_key;
 use crate::world::World;
 
-/// A rule.
+/// A rule that can be disabled.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Rule {
-    /// One of the algorithm's.
+    /// A rule that the core implements.
     Raft(CoreRule),
-    /// A leader keeps an entry that it cannot write, and stops (§5.3, Leader
-    /// Append-Only). Without it, the next entry gets the same index and term.
+    /// If a disk write fails, the leader shuts down instead of removing the entry from its log
+    /// (§5.3). Without this rule, the next entry reuses the same index and term.
     KeepUnwritten,
-    /// A damaged record is not the end of the log: the server does not start (Figure 2,
-    /// persistent state). Without it, what was acknowledged is forgotten.
+    /// A server that finds a corrupt log record refuses to start instead of truncating its log
+    /// (Figure 2). Without this rule, the server loses entries that it has acknowledged.
     DamageIsNoEnd,
-    /// A command that a client repeats is applied once (dissertation 6.3).
+    /// A command is applied only once, even if the client retries it (§8; dissertation 6.3).
+    /// Without this rule, a retried command takes effect twice.
     ApplyOnce,
-    /// A snapshot holds the sessions of the clients, which tell a repeated command
-    /// from a new one (dissertation 6.3).
+    /// Snapshots include the client sessions used to detect duplicate commands (dissertation
+    /// 6.3). Without this rule, a server that restores a snapshot cannot recognize a retried
+    /// command.
     SessionsInSnapshot,
-    /// A leader that steps down does not say that a command has failed, which may still
-    /// be committed (§8). Without it, what its client takes for undone comes true.
+    /// A leader that steps down does not report pending writes as failed, because they may
+    /// still commit (§8). Without this rule, a write can take effect after the client was told
+    /// that it failed.
     StepDownIsNoFailure,
 }
 
-/// Those of the machines.
+/// Rules that the host application implements.
 const OF_MACHINES: [Rule; 5] = [
     Rule::KeepUnwritten,
     Rule::DamageIsNoEnd,
@@ -40,7 +42,7 @@ const OF_MACHINES: [Rule; 5] = [
 ];
 
 impl Rule {
-    /// All rules, those of a group together.
+    /// Returns all rules, ordered by group.
     pub fn all() -> Vec<Rule> {
         let mut all: Vec<Rule> = CoreRule::ALL.iter().copied().map(Rule::Raft).collect();
         all.extend(OF_MACHINES);
@@ -48,7 +50,7 @@ impl Rule {
         all
     }
 
-    /// Its name, which stays the same for ever: small letters and hyphens.
+    /// Returns the rule's stable name, in kebab case.
     pub const fn name(self) -> &'static str {
         match self {
             Rule::Raft(rule) => rule.name(),
@@ -60,7 +62,7 @@ impl Rule {
         }
     }
 
-    /// What it is about.
+    /// Returns the rule's group.
     pub const fn group(self) -> RuleGroup {
         match self {
             Rule::Raft(rule) => rule.group(),
@@ -72,24 +74,24 @@ impl Rule {
         }
     }
 
-    /// The rule of this name.
+    /// Looks up a rule by name.
     pub fn find(name: &str) -> Option<Rule> {
         Rule::all().into_iter().find(|rule| rule.name() == name)
     }
 }
 
-/// Which rules do not hold in a cluster.
+/// The set of rules that are disabled in a cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Rules {
-    /// Those of the algorithm.
+    /// Disabled core rules.
     pub(crate) core: CoreRules,
-    /// Those of the machines, one bit each, and those that ever did not hold.
+    /// Disabled host rules, one bit each.
     off: u8,
     ever_off: u8,
 }
 
 impl Rules {
-    /// Switches a rule off or on.
+    /// Enables or disables a rule.
     pub fn switch(&mut self, rule: Rule, on: bool) {
         match (rule, on) {
             (Rule::Raft(rule), _) => self.core.switch(rule, on),
@@ -101,14 +103,14 @@ impl Rules {
         }
     }
 
-    /// One server does not keep this rule: what runs is a modified Raft.
+    /// Marks the run as modified because `rule` is disabled on a single server.
     pub(crate) fn one_lacks(&mut self, rule: CoreRule) {
         let holds = !self.core.contains(rule);
         self.core.switch(rule, false);
         self.core.switch(rule, holds);
     }
 
-    /// Whether this rule holds.
+    /// Returns whether `rule` is currently enabled.
     pub fn keep(self, rule: Rule) -> bool {
         match rule {
             Rule::Raft(rule) => !self.core.contains(rule),
@@ -116,7 +118,7 @@ impl Rules {
         }
     }
 
-    /// Whether this rule always held.
+    /// Returns whether `rule` has always been enabled.
     pub fn always_kept(self, rule: Rule) -> bool {
         match rule {
             Rule::Raft(rule) => !self.core.ever_contained(rule),
@@ -124,19 +126,19 @@ impl Rules {
         }
     }
 
-    /// Whether every rule holds, and always did.
+    /// Returns `true` if no rule has ever been disabled.
     pub fn never_any(self) -> bool {
         self.core.never_any() && self.ever_off == 0
     }
 
-    /// The rules that do not hold.
+    /// Returns the rules that are currently disabled.
     pub fn off(self) -> Vec<Rule> {
         let mut all = Rule::all();
         all.retain(|&rule| !self.keep(rule));
         all
     }
 
-    /// The rules that did not hold at some time.
+    /// Returns the rules that have ever been disabled.
     pub fn ever_off(self) -> Vec<Rule> {
         let mut all = Rule::all();
         all.retain(|&rule| !self.always_kept(rule));
@@ -145,19 +147,19 @@ impl Rules {
 }
 
 impl World {
-    /// The rules that do not hold now.
+    /// Returns the rules that are currently disabled.
     pub fn rules_off(&self) -> Vec<Rule> {
         self.settings().options.rules.off()
     }
 
-    /// The rules that did not hold at some time of this run: with any, what was
-    /// run is a modified Raft.
+    /// Returns the rules that were disabled at any point in this run. If there are any,
+    /// Raft's guarantees do not apply.
     pub fn modified(&self) -> Vec<Rule> {
         self.settings().options.rules.ever_off()
     }
 }
 
-/// The bit of a machine's rule.
+/// Returns the bit that represents a host rule.
 fn bit(rule: Rule) -> u8 {
     OF_MACHINES
         .iter()

@@ -316,7 +316,7 @@ const TABLE: &[Row] = &[
         "servers 5; rule one-vote off",
         1000,
         "A rule of Raft is off.",
-        "\u{201c}A server votes once in a term, for whoever asks first.\u{201d} That does not hold",
+        "\u{201c}A server votes for at most one candidate per term.\u{201d} That does not hold",
         Some("Switch it on again"),
     ),
     // Who waits, and for whom.

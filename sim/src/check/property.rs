@@ -1,10 +1,8 @@
-//! The 24 properties that are checked after every event: their numbers, names,
-//! exact wording, where they are checked and what that costs.
+//! The 24 properties (invariants) that the simulator checks during every run.
 //!
-//! The table is the only place where this is written down in code;
-//! `docs/properties.md` is compared with it by a test.
+//! A test keeps the table in `docs/properties.md` in sync with the one in this file.
 
-/// Makes the enum, the list and what can be asked of a property from one table.
+/// Generates [`Property`], its accessors and [`PROPERTIES`] from one table.
 macro_rules! properties {
     ($($variant:ident {
         number: $number:literal,
@@ -15,49 +13,51 @@ macro_rules! properties {
         cost: $cost:literal,
         statement: $statement:literal,
     })*) => {
-        /// A property of Raft, or of this implementation of it. The wording is
-        /// that of the project's reference, formulas included.
+        /// An invariant of Raft, or of this implementation.
+        ///
+        /// An entry is *ghost-committed* once the checker has seen a quorum persist it, or a
+        /// later entry, in the term of that entry. The *ghost log* consists of these entries.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
         #[allow(clippy::doc_markdown, rustdoc::broken_intra_doc_links)]
         pub enum Property {
             $(#[doc = $statement] $variant,)*
         }
 
-        /// All properties, in the order of their numbers.
+        /// All properties, ordered by number.
         pub const PROPERTIES: [Property; 24] = [$(Property::$variant,)*];
 
         impl Property {
-            /// Its number: `I1` to `I24`. It never changes.
+            /// Returns the stable number, from `I1` to `I24`.
             pub fn number(self) -> &'static str {
                 match self { $(Property::$variant => $number,)* }
             }
 
-            /// Its name; where the paper has one, the paper's.
+            /// Returns the display name, which follows the Raft paper where possible.
             pub fn name(self) -> &'static str {
                 match self { $(Property::$variant => $name,)* }
             }
 
-            /// Its name as one word, for scenarios and programs. It never changes.
+            /// Returns the stable key used in scenarios and JSON output.
             pub fn key(self) -> &'static str {
                 match self { $(Property::$variant => $key,)* }
             }
 
-            /// Where it comes from: a section of the paper, or of the dissertation.
+            /// Returns the relevant sections of the paper or dissertation.
             pub fn source(self) -> &'static str {
                 match self { $(Property::$variant => $source,)* }
             }
 
-            /// At which moments of a run it is checked.
+            /// Returns the events that trigger the check.
             pub fn place(self) -> &'static str {
                 match self { $(Property::$variant => $place,)* }
             }
 
-            /// What one check costs. It never depends on the length of the run.
+            /// Returns the time complexity of one check.
             pub fn cost(self) -> &'static str {
                 match self { $(Property::$variant => $cost,)* }
             }
 
-            /// Its exact wording.
+            /// Returns the definition of the property.
             pub fn statement(self) -> &'static str {
                 match self { $(Property::$variant => $statement,)* }
             }
@@ -71,252 +71,257 @@ properties! {
         name: "Election Safety",
         key: "election-safety",
         source: "§5.2",
-        place: "become-leader",
+        place: "Election win",
         cost: "O(1)",
-        statement: "For every term at most one node ever becomes leader. (History form.)",
+        statement: "At most one server is ever elected leader in a given term.",
     }
     OneVotePerTerm {
         number: "I2",
         name: "One Vote per Term",
         key: "one-vote-per-term",
         source: "§5.2",
-        place: "grant emission",
+        place: "Vote sent",
         cost: "O(1)",
-        statement: "A node's granted votes and self-votes in one term name one candidate, \
-                    across restarts.",
+        statement: "A server votes for at most one candidate per term, counting its vote for \
+                    itself, even across restarts.",
     }
     VoteDurable {
         number: "I3",
         name: "Vote Durable",
         key: "vote-durable",
         source: "§5.2, Figure 2",
-        place: "send",
+        place: "Message sent",
         cost: "O(1)",
-        statement: "When a granted reply or a candidate's own request leaves, the durable record \
-                    holds that term and that candidate.",
+        statement: "A server's term and vote are on disk before it grants a vote or requests \
+                    votes.",
     }
     UpToDateVote {
         number: "I4",
         name: "Up-to-Date Vote",
         key: "up-to-date-vote",
         source: "§5.4.1",
-        place: "grant",
+        place: "Vote granted",
         cost: "O(1)",
-        statement: "At a grant, (lastTerm, lastIndex) of the candidate as carried ≥ the voter's.",
+        statement: "A server grants its vote only if the last term and index in the request are \
+                    at least as up to date as its own log.",
     }
     LeadershipQuorum {
         number: "I5",
         name: "Quorum for Leadership",
         key: "quorum-for-leadership",
         source: "§5.2, dissertation 4.3",
-        place: "become-leader",
-        cost: "O(configurations), popcount",
-        statement: "The counted voters are distinct, voted in this term, and contain a majority of \
-                    each configuration in force (both halves when joint).",
+        place: "Election win",
+        cost: "O(configurations)",
+        statement: "A new leader has received votes in its term from a quorum of distinct \
+                    voters. During joint consensus, it needs a quorum of both configurations.",
     }
     TermMonotonicity {
         number: "I6",
         name: "Term Monotonicity",
         key: "term-monotonicity",
         source: "§5.1, Figure 2",
-        place: "term write, send",
+        place: "Term change, message sent",
         cost: "O(1)",
-        statement: "Current term never decreases within an incarnation; after restart it equals \
-                    the durable term; no message leaves with a term above the sender's durable term.",
+        statement: "A server's term never decreases while it is running, and equals the \
+                    persisted term after a restart. A server persists a term before it sends \
+                    messages in that term.",
     }
     LeaderAppendOnly {
         number: "I7",
         name: "Leader Append-Only",
         key: "leader-append-only",
         source: "§5.3",
-        place: "log hook",
+        place: "Log change",
         cost: "O(1)",
-        statement: "While leader of T, the node's log only grows.",
+        statement: "A leader never overwrites or deletes entries in its own log.",
     }
     LogMatching {
         number: "I8",
         name: "Log Matching",
         key: "log-matching",
         source: "§5.3",
-        place: "per appended entry",
+        place: "Entry appended",
         cost: "O(1)",
-        statement: "ghost[(i,t)] is written once; each append must produce the same prefix hash.",
+        statement: "If two logs contain an entry with the same index and term, they are \
+                    identical up to and including that entry.",
     }
     CommitJustified {
         number: "I9",
         name: "Commit Justified",
         key: "commit-justified",
         source: "§5.3, §5.4.2",
-        place: "commit advance",
+        place: "Commit index change",
         cost: "O(1)",
-        statement: "When a node raises its commit index to k, then k ≤ |G| and its prefix hash at k \
-                    equals G's.",
+        statement: "When a server advances its commit index, its log up to that index is a \
+                    prefix of the ghost log.",
     }
     CommitConsistent {
         number: "I10",
         name: "Ghost Commit Consistent",
         key: "ghost-commit-consistent",
         source: "§5.4",
-        place: "hold update",
+        place: "Entry persisted",
         cost: "O(1)",
-        statement: "Two ghost-committed prefixes are prefix-comparable.",
+        statement: "Two different entries are never ghost-committed at the same index.",
     }
     LeaderCompleteness {
         number: "I11",
         name: "Leader Completeness",
         key: "leader-completeness",
         source: "§5.4",
-        place: "become-leader; late commit",
-        cost: "O(1); O(elections since)",
-        statement: "The leader elected in T holds every entry that was committed in a term < T. \
-                    When an old-term leader commits late, re-check against all already recorded \
-                    elections with a higher term.",
+        place: "Election win, late commit",
+        cost: "O(1); O(later elections) for a late commit",
+        statement: "A leader's log contains every entry that was committed in an earlier term, \
+                    including entries that a deposed leader commits after the election.",
     }
     NoCommittedTruncation {
         number: "I12",
         name: "No Truncation of Committed Data",
         key: "no-truncation-of-committed-data",
         source: "§5.3, §5.4",
-        place: "truncate",
-        cost: "O(1) per removed entry",
-        statement: "A node never removes an entry at or below its own commit index, nor one in G \
-                    that it held, committed in a term up to its own.",
+        place: "Log truncation",
+        cost: "O(1) per deleted entry",
+        statement: "A server never deletes an entry at or below its commit index, or an entry \
+                    that was ghost-committed in its current term or earlier.",
     }
     StateMachineSafety {
         number: "I13",
         name: "State Machine Safety",
         key: "state-machine-safety",
         source: "§5.4.3",
-        place: "apply",
+        place: "Entry applied",
         cost: "O(1)",
-        statement: "At index k all nodes apply the same entry and reach the same digest (the digest \
-                    includes the dedup table and the configuration).",
+        statement: "All servers apply the same entry at a given index and reach the same state, \
+                    including client sessions and the configuration.",
     }
     IndexOrder {
         number: "I14",
         name: "Order of Indices",
         key: "order-of-indices",
         source: "§5.3, Figure 2",
-        place: "step end, dirty nodes",
+        place: "End of event",
         cost: "O(1)",
-        statement: "applied ≤ commit ≤ last; apply in steps of one; commit and applied \
-                    non-decreasing within an incarnation.",
+        statement: "lastApplied ≤ commitIndex ≤ last log index. Entries are applied in order, \
+                    and neither lastApplied nor commitIndex decreases while the server is \
+                    running.",
     }
     AckTruthful {
         number: "I15",
         name: "Ack Durable and Truthful",
         key: "ack-durable-and-truthful",
         source: "§5.3, dissertation 10.2.1",
-        place: "send",
+        place: "Message sent",
         cost: "O(1)",
-        statement: "A success reply claiming match m implies that the durable log agrees with the \
-                    leader of that term up to m.",
+        statement: "When a follower acknowledges an index, the log on its disk matches the log \
+                    of that term's leader up to that index.",
     }
     MatchTruthful {
         number: "I16",
         name: "Match Index Truthful",
         key: "match-index-truthful",
         source: "§5.3, Figure 2",
-        place: "leader hook",
+        place: "Leader state change",
         cost: "O(1) per follower",
-        statement: "match[f] ≤ acked[T][f], non-decreasing within one leadership; next[f] > \
-                    match[f]; next[f] − 1 ≤ last index.",
+        statement: "A leader's matchIndex for a follower never decreases and never exceeds what \
+                    the follower acknowledged in that term. In addition, matchIndex < nextIndex \
+                    ≤ last log index + 1.",
     }
     AppendsFromLeaders {
         number: "I17",
         name: "Appends Come from Leaders",
         key: "appends-come-from-leaders",
         source: "§5.3",
-        place: "send",
+        place: "Message sent",
         cost: "O(entries)",
-        statement: "The sender of an AppendEntries of term T is lead[T], and prev and entries lie \
-                    in its log.",
+        statement: "Only the elected leader of a term sends AppendEntries in that term, and the \
+                    entries come from its own log.",
     }
     ConfigurationRules {
         number: "I18",
         name: "Configuration Preconditions",
         key: "configuration-preconditions",
         source: "§6, dissertation chapter 4",
-        place: "config append / apply / install",
+        place: "Configuration change",
         cost: "O(1)",
-        statement: "At most one uncommitted configuration; single-server change differs by one \
-                    voter; proposed only after the leader committed an entry of its own term; \
-                    leaving joint only after the joint entry is committed; takes effect on append, \
-                    reverts on truncation, survives restart and snapshot.",
+        statement: "A leader changes the configuration only after the previous change and an \
+                    entry from its own term are committed. Without joint consensus, a change \
+                    adds or removes at most one voter. Every server uses the latest \
+                    configuration in its log, including after a truncation, restart or snapshot.",
     }
     OverlapHazard {
         number: "I19",
         name: "Overlap Hazard",
         key: "overlap-hazard",
         source: "§6, dissertation 4.1",
-        place: "config append",
+        place: "Configuration appended",
         cost: "O(1) per pair",
-        statement: "(warning) Majorities of two live configurations can be disjoint iff \
-                    max(0, q1 − (a−i)) + max(0, q2 − (b−i)) ≤ i, with sizes a, b, quorums q1, q2 \
-                    and intersection i.",
+        statement: "Any two configurations in use at the same time have overlapping quorums. \
+                    This is only a warning.",
     }
     SnapshotConsistency {
         number: "I20",
         name: "Snapshot Consistency",
         key: "snapshot-consistency",
         source: "§7, dissertation chapter 5",
-        place: "snapshot create/install",
+        place: "Snapshot taken or installed",
         cost: "O(1)",
-        statement: "(lastIndex, lastTerm, configuration, dedup table, digest) equals the ghost \
-                    record at that index; installing never lowers applied or commit; a retained \
-                    suffix must match.",
+        statement: "A snapshot matches the committed log at its last index: same term, \
+                    configuration and state. Installing it never lowers lastApplied or \
+                    commitIndex, and any entries kept after it belong to the same history.",
     }
     ExactlyOnce {
         number: "I21",
         name: "Exactly-Once",
         key: "exactly-once",
         source: "§8, dissertation 6.3",
-        place: "apply",
+        place: "Entry applied",
         cost: "O(1)",
-        statement: "Each (client, sequence) changes state at most once; repeats return the first \
-                    response; table expiry is decided by the log.",
+        statement: "Each client command changes the state at most once, and a retry returns the \
+                    original response.",
     }
     RealTimeOrder {
         number: "I22",
         name: "Real-Time Order of Writes",
         key: "real-time-order-of-writes",
         source: "§8",
-        place: "response",
-        cost: "O(1) with a running max",
-        statement: "If response(a) precedes invocation(b) then index(a) < index(b).",
+        place: "Client response",
+        cost: "O(1)",
+        statement: "If one write completes before another begins, the first write has the lower \
+                    log index.",
     }
     Linearizability {
         number: "I23",
         name: "Linearizability",
         key: "linearizability",
         source: "§8, dissertation chapter 6",
-        place: "response",
-        cost: "amortised O(1), search only on suspicion",
-        statement: "Linearizability of the client history.",
+        place: "Client response",
+        cost: "O(1) amortized, plus a search if a response disagrees with the log",
+        statement: "Every client operation appears to take effect atomically at some point \
+                    between its request and its response.",
     }
     RunsOn {
         number: "I24",
         name: "No Panic, No Storm, No Zeno",
         key: "no-panic-no-storm-no-zeno",
         source: "-",
-        place: "engine",
+        place: "End of event",
         cost: "O(1)",
-        statement: "No core panic, link capacity respected, ≤ N events per instant.",
+        statement: "No server panics, no link exceeds its message limit, and virtual time keeps \
+                    advancing.",
     }
 }
 
-/// How bad it is when a property fails.
+/// The severity of a failed check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Severity {
-    /// Nothing is wrong yet: two decisions that contradict each other have
-    /// become possible.
+    /// Nothing has gone wrong yet, but conflicting decisions have become possible.
     Warning,
-    /// Something is wrong.
+    /// An invariant has been violated.
     Violation,
 }
 
 impl Property {
-    /// How bad it is when it fails.
+    /// Returns the severity of a failure of this property.
     pub fn severity(self) -> Severity {
         match self {
             Property::OverlapHazard => Severity::Warning,
@@ -324,8 +329,8 @@ impl Property {
         }
     }
 
-    /// Whether it is one of those that the paper names in Figure 3 or promises to
-    /// clients in section 8. The others are the steps by which these come true.
+    /// Returns whether this is one of the paper's guarantees (Figure 3 and §8), as opposed
+    /// to a supporting invariant.
     pub fn is_theorem(self) -> bool {
         matches!(
             self,
@@ -338,7 +343,7 @@ impl Property {
         )
     }
 
-    /// The property with this number, name or key, in letters of any size.
+    /// Looks up a property by number, name or key, ignoring case.
     pub fn named(text: &str) -> Option<Property> {
         let text = text.trim().to_ascii_lowercase();
         let key = text.replace(',', "").replace(' ', "-");
@@ -348,7 +353,7 @@ impl Property {
         PROPERTIES.into_iter().find(is)
     }
 
-    /// Its place in [`PROPERTIES`].
+    /// Returns the index of this property in [`PROPERTIES`].
     pub(crate) fn place_in_list(self) -> usize {
         self as usize
     }

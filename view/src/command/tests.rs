@@ -67,7 +67,7 @@ fn things_are_found_by_what_people_call_them() {
 fn the_field_speaks_english_in_every_language() {
     words::choose(words::Language::German);
     let all = everything("servers 3\n");
-    for typed in ["stale read", "veraltete Antwort", "votes once in a term"] {
+    for typed in ["stale read", "veraltete Antwort", "one candidate per term"] {
         let is_rule = |offer: &Offer| offer.kind == Kind::BreakIt;
         assert!(found(&all, typed).iter().any(is_rule), "{typed}");
     }
