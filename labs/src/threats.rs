@@ -77,49 +77,49 @@ use Outcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
 
 threats! {
     /// Reads what clients write.
-    Reads: "reads", Stranger, [Read, Read, Read, Stopped, Stopped];
+    Reads: "eavesdrop", Stranger, [Read, Read, Read, Stopped, Stopped];
     /// Cuts the links.
-    Cuts: "cuts", Stranger, [NoLeader; 5];
+    Cuts: "cut-links", Stranger, [NoLeader; 5];
     /// Invents a later term.
-    LaterTerm: "later-term", Stranger, [NoLeader, Stopped, Stopped, Stopped, Stopped];
+    LaterTerm: "forge-term", Stranger, [NoLeader, Stopped, Stopped, Stopped, Stopped];
     /// Invents votes.
-    Votes: "votes", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
+    Votes: "forge-votes", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Invents an entry.
-    Entries: "entries", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
+    Entries: "forge-entry", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Says that more is committed than is.
-    Commit: "commit", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
+    Commit: "alter-commit", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Repeats a dead leader's last heartbeat.
-    Heartbeat: "heartbeat", Stranger, [NoLeader, NoLeader, Stopped, Stopped, Stopped];
+    Heartbeat: "replay-heartbeat", Stranger, [NoLeader, NoLeader, Stopped, Stopped, Stopped];
     /// Holds heartbeats back, and lets them go when the leader is dead.
-    Held: "held", Stranger, [NoLeader, NoLeader, NoLeader, Stopped, Stopped];
+    Held: "delay-heartbeats", Stranger, [NoLeader, NoLeader, NoLeader, Stopped, Stopped];
     /// Sends a vote to another candidate.
-    Redirected: "redirected", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
+    Redirected: "redirect-vote", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
     /// Sends a server its own messages.
-    Reflected: "reflected", Stranger, [Harmless, Stopped, Stopped, Stopped, Stopped];
+    Reflected: "reflect", Stranger, [Harmless, Stopped, Stopped, Stopped, Stopped];
     /// Sends more than a server can read.
     Flood: "flood", Stranger, [NoLeader, Stopped, Stopped, Stopped, Stopped];
     /// Adds voters of their own.
-    Phantoms: "phantoms", Stranger, [Broken, Broken, Broken, Broken, Stopped];
+    Phantoms: "sybil", Stranger, [Broken, Broken, Broken, Broken, Stopped];
     /// Speaks for a server that was removed, with its keys.
-    Removed: "removed", Stranger, [NoLeader, Stopped, Stopped, Stopped, Stopped];
+    Removed: "stale-keys", Stranger, [NoLeader, Stopped, Stopped, Stopped, Stopped];
     /// Votes twice.
-    VotesTwice: "votes-twice", Insider, [Broken, Broken, Broken, Broken, Caught];
+    VotesTwice: "double-vote", Insider, [Broken, Broken, Broken, Broken, Caught];
     /// Says that it stored what it did not.
-    FalseAcknowledgement: "false-acknowledgement", Insider, [Broken; 5];
+    FalseAcknowledgement: "false-ack", Insider, [Broken; 5];
     /// Leads, and tells everybody something else.
-    TwoStories: "two-stories", Insider, [Broken, Broken, Broken, Broken, Caught];
+    TwoStories: "equivocate", Insider, [Broken, Broken, Broken, Broken, Caught];
     /// Votes for candidates that know less than itself.
-    IgnoresLogs: "ignores-logs", Insider, [Broken; 5];
+    IgnoresLogs: "ignore-logs", Insider, [Broken; 5];
     /// Begins a later term, again and again.
-    InflatesTerms: "inflates-terms", Insider, [NoLeader; 5];
+    InflatesTerms: "inflate-terms", Insider, [NoLeader; 5];
     /// Sends more than the others can read.
-    Floods: "floods", Insider, [NoLeader; 5];
+    Floods: "insider-flood", Insider, [NoLeader; 5];
     /// The same, but the others take only so much from each.
-    FloodsLimited: "floods-limited", Insider, [Stopped; 5];
+    FloodsLimited: "limited-flood", Insider, [Stopped; 5];
     /// Says nothing any more.
     Silent: "silent", Insider, [Harmless; 5];
     /// Has an old copy of its disk.
-    OldDisk: "old-disk", Insider, [Broken, Broken, Broken, Broken, Caught];
+    OldDisk: "disk-rollback", Insider, [Broken, Broken, Broken, Broken, Caught];
 }
 
 /// What came of an attack, the worst first.

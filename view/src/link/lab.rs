@@ -287,7 +287,7 @@ mod tests {
                         protection: Protection::Signatures,
                     }),
                 ],
-                "ask=votes-twice+signatures",
+                "ask=double-vote+signatures",
             ),
         ] {
             let there = page(there);
