@@ -1,148 +1,191 @@
-//! The document of the language says what is so: its examples run and come out,
-//! and each line and action in its tables can be read.
+//! Checks the scenario language reference and tutorial against the parser and the simulator.
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{Judge, format, parse_action};
-use raftworks_sim::{Run, Scenario};
+use raftworks_sim::scenario::{Judge, complete, format};
+use raftworks_sim::{PROTECTIONS, Run, Scenario};
 
-const DOCUMENT: &str = include_str!("../../docs/scenarios.md");
-
-/// The first steps, from nothing to a scenario.
+const REFERENCE: &str = include_str!("../../docs/scenarios.md");
 const TUTORIAL: &str = include_str!("../../docs/write-a-scenario.md");
-
-/// What can go wrong.
 const FAULTS: &str = include_str!("../../docs/faults.md");
 
-/// The fenced blocks in this language, whatever else stands behind the fence.
-fn blocks(document: &'static str, language: &str) -> Vec<&'static str> {
-    let fence = format!("```{language}");
-    let after = document.split(fence.as_str()).skip(1);
-    let blocks = after.filter_map(|rest| rest.split_once('\n'));
+/// The source of the parser's keyword tables, which are private to the crate.
+const KEYWORD_TABLES: &str = include_str!("../src/scenario/words.rs");
+
+/// Returns the contents of every `raft` code block.
+fn examples(document: &str) -> Vec<&str> {
+    let blocks = document.split("```raft").skip(1);
     blocks
+        .filter_map(|block| block.split_once('\n'))
         .map(|(_, rest)| rest.split("```").next().unwrap_or_default())
         .collect()
 }
 
-/// The words in the first column of the tables between two headings.
-fn first_column(from: &str, to: &str) -> Vec<String> {
-    let part = DOCUMENT.split(from).nth(1).expect(from);
-    let part = part.split(to).next().expect(to);
-    let rows = part.lines().filter_map(|line| line.strip_prefix("| `"));
-    let cell = |row: &str| {
-        row.split('`')
-            .next()
-            .unwrap_or_default()
-            .replace("\\|", "|")
-    };
-    rows.map(cell).map(|text| text.replace('…', "hm")).collect()
+/// Returns the text of the reference from `heading` to the next heading of any level.
+fn section(heading: &str) -> &'static str {
+    let (_, rest) = REFERENCE
+        .split_once(&format!("# {heading}\n"))
+        .unwrap_or_else(|| panic!("the reference has no section {heading:?}"));
+    rest.split("\n##").next().unwrap_or_default()
 }
 
-/// All words in the first column, where a row has several.
-fn words_in_first_column(from: &str, to: &str) -> Vec<String> {
-    let part = DOCUMENT.split(from).nth(1).expect(from);
-    let part = part.split(to).next().expect(to);
-    let cells = part.lines().filter_map(|line| line.strip_prefix("| "));
-    let cells = cells.filter_map(|row| row.split(" | ").next());
-    let words = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2));
-    words.map(str::to_owned).collect()
+/// Returns the code spans in the first column of a section's tables.
+fn first_column(heading: &str) -> Vec<String> {
+    let rows = section(heading)
+        .lines()
+        .filter_map(|line| line.strip_prefix("| "));
+    let spans: Vec<String> = rows
+        .filter_map(|row| row.split(" | ").next())
+        .flat_map(|cell| cell.split('`').skip(1).step_by(2))
+        .map(|span| span.replace("\\|", "|"))
+        .collect();
+    assert!(!spans.is_empty(), "{heading:?} has no table");
+    spans
+}
+
+/// Returns the string literals in `source` that look like keywords.
+fn keywords(source: &str) -> Vec<&str> {
+    let literals = source.split('"').skip(1).step_by(2);
+    literals
+        .filter(|word| word.chars().all(|c| c.is_ascii_lowercase() || c == '-'))
+        .collect()
+}
+
+/// Asserts that every row of a section's tables parses when it replaces `{}` in `template`.
+fn assert_rows_parse(heading: &str, template: &str) {
+    for row in first_column(heading) {
+        let line = template.replace("{}", &row);
+        if let Err(error) = Scenario::parse(&format!("at 0s name 1 as old\n{line}")) {
+            panic!("{heading}: {line}: {error}");
+        }
+    }
+}
+
+/// Asserts that the sections have a row for every keyword that the parser accepts after `prefix`.
+fn assert_rows_cover(headings: &[&str], prefix: &str) {
+    let rows: Vec<String> = headings.iter().flat_map(|h| first_column(h)).collect();
+    let keywords = complete(prefix).words;
+    assert!(!keywords.is_empty(), "no completions for {prefix:?}");
+    for keyword in keywords {
+        let has_keyword = |row: &String| {
+            let row = row.strip_prefix(prefix).unwrap_or(row);
+            row.split(' ').next() == Some(&keyword)
+        };
+        assert!(rows.iter().any(has_keyword), "no row for {prefix}{keyword}");
+    }
+}
+
+fn assert_passes(scenario: &Arc<Scenario>, seed: u64) {
+    let title = &scenario.title;
+    let mut run = Run::new(Arc::clone(scenario), seed);
+    let mut judge = Judge::new(Arc::clone(scenario));
+    judge.observe(run.world());
+    while run.next_time().is_some_and(|time| time <= scenario.until) && run.step_forward().is_some()
+    {
+        judge.observe(run.world());
+    }
+    let mut violations = scenario.unexpected(run.world().violations());
+    assert_eq!(violations.next(), None, "{title}, seed {seed}");
+    for verdict in judge.finish(run.world()) {
+        let (text, detail) = (&verdict.text, verdict.detail());
+        assert!(verdict.holds, "{title}, seed {seed}: {text}: {detail}");
+    }
 }
 
 #[test]
-fn its_examples_come_out() {
-    let examples = blocks(DOCUMENT, "raft");
-    let first_steps = blocks(TUTORIAL, "raft");
-    assert!(examples.len() >= 4 && first_steps.len() >= 7);
-    let faults = blocks(FAULTS, "raft");
-    for text in examples.into_iter().chain(first_steps).chain(faults) {
-        assert_eq!(format(text).as_deref(), Ok(text), "an example is tidy");
+fn examples_are_formatted_and_pass_with_many_seeds() {
+    assert!(examples(REFERENCE).len() >= 4 && examples(TUTORIAL).len() >= 7);
+    for text in [REFERENCE, TUTORIAL, FAULTS].into_iter().flat_map(examples) {
         let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
+        assert_eq!(format(text).as_deref(), Ok(text));
         let scenario = Arc::new(scenario);
         for seed in std::iter::once(scenario.seed).chain(100..120) {
-            let mut run = Run::new(Arc::clone(&scenario), seed);
-            let mut judge = Judge::new(Arc::clone(&scenario));
-            judge.observe(run.world());
-            while run.next_time().is_some_and(|time| time <= scenario.until)
-                && run.step_forward().is_some()
-            {
-                judge.observe(run.world());
-            }
-            let mut faults = scenario.unexpected(run.world().violations());
-            assert_eq!(faults.next(), None, "seed {seed}");
-            for verdict in judge.finish(run.world()) {
-                assert!(
-                    verdict.holds,
-                    "seed {seed}: {}: {}",
-                    verdict.text,
-                    verdict.detail()
-                );
-            }
+            assert_passes(&scenario, seed);
         }
     }
 }
 
 #[test]
-fn its_settings_are_read() {
-    let lines = first_column("## The cluster", "## What happens");
-    assert!(lines.len() >= 26, "{lines:?}");
-    for line in &lines {
-        assert!(
-            Scenario::parse(line).is_ok(),
-            "{line}: {:?}",
-            Scenario::parse(line)
-        );
-    }
-    assert!(Scenario::parse(&lines.join("\n")).is_ok());
+fn documented_settings_parse_and_are_complete() {
+    let sections = [
+        "Cluster settings",
+        "Clients",
+        "Raft options",
+        "Per-server settings",
+    ];
+    let lines: Vec<String> = sections.into_iter().flat_map(first_column).collect();
+    assert_eq!(Scenario::check(&lines.join("\n")), []);
+    assert_rows_cover(&["Raft options"], "option ");
+    assert_rows_parse("Resource limits", "option limit {} 10");
+    assert_rows_cover(&["Resource limits"], "option limit ");
+    assert_rows_parse("Link parameters", "link 1 -> 3 {}");
+    assert_rows_cover(&["Link parameters"], "link 1 -> 3 latency 1ms ");
 }
 
 #[test]
-fn its_happenings_selectors_and_expectations_are_read() {
-    let named = "at 0s name 1 as old\n";
-    let read = |line: &str| {
-        let scenario = Scenario::parse(&format!("{named}{line}"));
-        assert!(scenario.is_ok(), "{line}: {scenario:?}");
-    };
-    let happenings = first_column("### What can be waited for", "### What can be done");
-    assert_eq!(happenings.len(), 29);
-    for word in happenings {
-        read(&format!("when {word} by 3 say \"hm\""));
+fn documented_steps_parse_and_are_complete() {
+    assert_rows_parse("Steps", "{} heal");
+    assert_rows_parse("Triggers", "when {} by 3 heal");
+    assert_rows_cover(&["Triggers"], "when ");
+    assert_rows_parse("Selectors", "at 1s crash {}");
+    assert_rows_cover(&["Selectors"], "at 1s restart ");
+    assert_rows_parse("Captions and interaction", "at 1s {}");
+    assert_rows_parse("Captions", "at 1s say \"Hello\" about {}");
+    assert_rows_cover(&["Captions"], "at 1s say \"Hello\" about ");
+}
+
+#[test]
+fn documented_actions_parse_and_are_complete() {
+    let sections = [
+        "Server faults",
+        "Network faults",
+        "Individual messages",
+        "Disk faults",
+        "Clock faults",
+        "Client requests",
+        "Membership changes",
+        "Administration",
+        "Changing settings during a run",
+        "Attacks",
+    ];
+    for heading in sections {
+        assert_rows_parse(heading, "at 1s {}");
     }
-    let selectors = words_in_first_column("### Who is meant", "## What must come out");
-    assert_eq!(selectors.len(), 23, "{selectors:?}");
-    for selector in selectors {
-        read(&format!("at 1s crash {selector}"));
-    }
-    for text in first_column("## What must come out", "## Errors and limits") {
-        match text.split(' ').next() {
-            Some("expect") => read(&text),
-            Some("on") => read(&format!("expect commit 3 {text} by 1s")),
-            _ => read(&format!("expect {text} by 1s")),
-        }
+    assert_rows_cover(&sections, "at 1s invite ");
+    assert_rows_parse("Read modes", "at 1s read x {}");
+}
+
+#[test]
+fn documented_expectations_parse() {
+    assert_rows_parse("Conditions", "expect {} by 1s");
+    assert_rows_parse("Quantifiers", "expect commit 3 {} by 1s");
+    for heading in ["Timing", "Counting events", "Expected violations"] {
+        assert_rows_parse(heading, "{}");
     }
 }
 
 #[test]
-fn its_actions_are_read() {
-    for text in first_column("### What can be done", "### Questions") {
-        let line = format!("at 0s name 1 as old\nat 1s {text}");
-        // Three actions share a row, with a message left out.
-        let line = line.replace("duplicate hm", "duplicate append 1 from 1 to 2 in term 1");
-        assert!(
-            Scenario::parse(&line).is_ok(),
-            "{line}: {:?}",
-            Scenario::parse(&line)
-        );
+fn grammar_contains_every_keyword() {
+    let grammar = section("Grammar");
+    let mut keywords = keywords(KEYWORD_TABLES);
+    assert!(keywords.len() > 200, "{keywords:?}");
+    keywords.extend(PROTECTIONS.map(raftworks_sim::Protection::name));
+    for keyword in keywords {
+        let quoted = format!("\"{keyword}\"");
+        assert!(grammar.contains(&quoted), "{keyword} is not in the grammar");
     }
-    assert!(parse_action("write \"my key\"=\"a = b\"").is_ok());
-    assert!(parse_action("drop request 1 from client 1 to 3").is_ok());
 }
 
-/// The error that the document shows is the one that is given.
 #[test]
-fn its_error_is_the_real_one() {
-    let error = Scenario::parse("\nat 1s crsh leader\n").expect_err("a typing error");
-    assert!(
-        DOCUMENT.contains(&format!("late.raft:2:7: {error}\n")),
-        "{error}"
-    );
+fn reserved_words_are_listed() {
+    let (_, rest) = KEYWORD_TABLES
+        .split_once("const RESERVED")
+        .expect("the table of reserved words");
+    let (table, _) = rest.split_once("];").expect("the end of the table");
+    let reserved = keywords(table);
+    assert!(!reserved.is_empty());
+    for word in reserved {
+        let listed = section("Naming servers").contains(&format!("`{word}`"));
+        assert!(listed, "{word} is not listed");
+    }
 }

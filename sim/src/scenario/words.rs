@@ -364,39 +364,3 @@ pub(super) fn word_for<T: PartialEq>(words: &[(&'static str, T)], value: &T) -> 
     let known = words.iter().find(|(_, other)| other == value);
     known.map_or("?", |(word, _)| word)
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// The grammar in the document has every word of the language.
-    #[test]
-    fn the_document_has_every_word() {
-        let document = include_str!("../../../docs/scenarios.md");
-        let grammar = document.split("## The grammar").nth(1).unwrap_or_default();
-        let happenings = HAPPENINGS.iter().map(|&(word, _)| word);
-        let kinds = KINDS.iter().map(|&(word, _)| word);
-        let all = happenings.chain(kinds).chain(VERBS).chain(ORDERS);
-        let all = all.chain(STATEMENTS).chain(CONDITIONS);
-        let all = all.chain(SELECTORS.iter().map(|&(word, _)| word));
-        let all = all.chain(COUNTS.iter().map(|&(word, _)| word));
-        let all = all.chain(TOPICS.iter().map(|&(word, _)| word));
-        let all = all
-            .chain(OPTIONS)
-            .chain(OWN)
-            .chain(REPLIES.iter().map(|&(word, _)| word))
-            .chain(LIMITS.iter().map(|&(word, _)| word))
-            .chain(READ_MODES.iter().map(|&(word, _)| word))
-            .chain(SPREADS.iter().map(|&(word, _)| word))
-            .chain(CLIENT_WORDS)
-            .chain(crate::protection::PROTECTIONS.map(crate::protection::Protection::name))
-            .chain([NOTHING]);
-        for word in all {
-            let quoted = format!("\"{word}\"");
-            assert!(grammar.contains(&quoted), "{word} is not in the grammar");
-        }
-        for word in RESERVED {
-            assert!(document.contains(&format!("`{word}`")), "{word}");
-        }
-    }
-}
