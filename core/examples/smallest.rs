@@ -1,5 +1,5 @@
-//! The smallest cluster: three servers in three threads, with channels for a network and
-//! memory for disks. `cargo run --package raftworks-core --example smallest`
+//! A minimal cluster: three threads that communicate over channels and keep their state in
+//! memory. Run it with `cargo run --package raftworks-core --example smallest`
 
 use std::error::Error;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
@@ -8,35 +8,35 @@ use std::time::{Duration, Instant};
 
 use raftworks_core::{Config, Configuration, Message, Output, Saved, Server, ServerId, Time};
 
-/// What a server is told.
+/// An input to a server thread.
 enum Input {
     Message(Message<Vec<u8>>),
     Command(Vec<u8>),
 }
 
-/// What a server tells the client: it leads, or it applied a command.
-enum News {
-    Leads(ServerId),
+/// A notification from a server thread to the main thread.
+enum Event {
+    Elected(ServerId),
     Applied(ServerId, Vec<u8>),
 }
 
 fn main() -> Result<(), Box<dyn Error>> {
     let ids = [1, 2, 3].map(ServerId);
     let (network, mailboxes): (Vec<_>, Vec<_>) = ids.iter().map(|_| channel()).unzip();
-    let (tell, news) = channel();
+    let (notify, events) = channel();
     for (id, mailbox) in ids.into_iter().zip(mailboxes) {
-        let (network, tell) = (network.clone(), tell.clone());
-        thread::spawn(move || serve(id, &mailbox, &network, &tell).expect("a server that runs"));
+        let (network, notify) = (network.clone(), notify.clone());
+        thread::spawn(move || serve(id, &mailbox, &network, &notify).expect("server failed"));
     }
     let mut applied = 0;
     while applied < ids.len() {
-        match news.recv_timeout(Duration::from_secs(10))? {
-            News::Leads(leader) => {
-                println!("server {leader} leads");
+        match events.recv_timeout(Duration::from_secs(10))? {
+            Event::Elected(leader) => {
+                println!("server {leader} is the leader");
                 network[leader.0 as usize - 1].send(Input::Command(b"x=7".to_vec()))?;
             }
-            News::Applied(id, command) => {
-                println!("server {id} applies {}", String::from_utf8_lossy(&command));
+            Event::Applied(id, command) => {
+                println!("server {id} applied {}", String::from_utf8_lossy(&command));
                 applied += 1;
             }
         }
@@ -44,59 +44,58 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// One server, for as long as somebody can write to it.
+/// Runs one server until its mailbox is closed.
 fn serve(
     id: ServerId,
     mailbox: &Receiver<Input>,
     network: &[Sender<Input>],
-    tell: &Sender<News>,
+    notify: &Sender<Event>,
 ) -> Result<(), Box<dyn Error>> {
     let start = Instant::now();
     let now = || Time(start.elapsed().as_micros() as u64);
-    let everybody = Configuration::new((1..=network.len() as u64).map(ServerId).collect())?;
+    let voters = Configuration::new((1..=network.len() as u64).map(ServerId).collect())?;
     let config = Config::recommended(id);
-    let mut server: Server<Vec<u8>> =
-        Server::new(config, everybody, Saved::default(), id.0, now())?;
-    let mut led = false;
+    let mut server: Server<Vec<u8>> = Server::new(config, voters, Saved::default(), id.0, now())?;
+    let mut was_leader = false;
     loop {
-        // Only a server without a vote has no deadline, and these all have one.
+        // Every server in this cluster is a voter, so it always has a deadline.
         let deadline = server.deadline().unwrap_or_default();
-        let patience = Duration::from_micros(deadline.0.saturating_sub(now().0));
-        match mailbox.recv_timeout(patience) {
+        let timeout = Duration::from_micros(deadline.0.saturating_sub(now().0));
+        match mailbox.recv_timeout(timeout) {
             Ok(Input::Message(message)) => server.receive(now(), message)?,
-            // Where it will stand in the log; that it happened, `Apply` says.
+            // The command takes effect later, when `poll` returns it in an `Apply`.
             Ok(Input::Command(command)) => {
                 server.propose(now(), command)?;
             }
             Err(RecvTimeoutError::Timeout) => {}
             Err(RecvTimeoutError::Disconnected) => return Ok(()),
         }
-        // Always, since messages may come without a pause: only what is due happens.
+        // Advance on every iteration so that a busy mailbox cannot starve the timers.
         server.advance(now());
         while let Some(output) = server.poll() {
             match output {
-                // Memory is written at once. A server that ends has lost its disk, and
-                // must not come back under its name.
+                // This example has no disk, so writes complete immediately. A real server
+                // must persist the data before it calls `written`.
                 Output::Write(write) => server.written(now(), write.id)?,
                 Output::Send(message) => {
                     let to = &network[message.to.0 as usize - 1];
-                    // Whoever has stopped loses it, as in any network.
+                    // Ignore send errors: Raft tolerates message loss.
                     let _ = to.send(Input::Message(message));
                 }
                 Output::Apply { first, last } => {
                     for entry in server.log().range(first, last) {
                         if let Some(command) = entry.command() {
-                            tell.send(News::Applied(id, command.clone()))?;
+                            notify.send(Event::Applied(id, command.clone()))?;
                         }
                     }
                 }
-                // Nobody takes snapshots here, and nobody reads.
+                // This example does not use snapshots or reads.
                 _ => {}
             }
         }
-        if server.is_leader() && !led {
-            tell.send(News::Leads(id))?;
+        if server.is_leader() && !was_leader {
+            notify.send(Event::Elected(id))?;
         }
-        led = server.is_leader();
+        was_leader = server.is_leader();
     }
 }

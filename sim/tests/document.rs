@@ -8,6 +8,7 @@ use raftworks_sim::{PROTECTIONS, Run, Scenario};
 const REFERENCE: &str = include_str!("../../docs/scenarios.md");
 const TUTORIAL: &str = include_str!("../../docs/write-a-scenario.md");
 const FAULTS: &str = include_str!("../../docs/faults.md");
+const INTRODUCTION: &str = include_str!("../../docs/README.md");
 
 /// The source of the parser's keyword tables, which are private to the crate.
 const KEYWORD_TABLES: &str = include_str!("../src/scenario/words.rs");
@@ -95,7 +96,8 @@ fn assert_passes(scenario: &Arc<Scenario>, seed: u64) {
 #[test]
 fn examples_are_formatted_and_pass_with_many_seeds() {
     assert!(examples(REFERENCE).len() >= 4 && examples(TUTORIAL).len() >= 7);
-    for text in [REFERENCE, TUTORIAL, FAULTS].into_iter().flat_map(examples) {
+    let documents = [REFERENCE, TUTORIAL, FAULTS, INTRODUCTION];
+    for text in documents.into_iter().flat_map(examples) {
         let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
         assert_eq!(format(text).as_deref(), Ok(text));
         let scenario = Arc::new(scenario);
