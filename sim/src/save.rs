@@ -117,15 +117,14 @@ pub fn as_test(run: &Run, name: &str) -> String {
         .iter()
         .map(|a| format!("{:?}", a.to_string()))
         .collect();
-    let text = run.scenario().to_string();
-    let fence = fence_for(&text);
+    let text = string_literal(&run.scenario().to_string());
     format!(
         "#[test]\n\
          fn {name}() {{\n    \
              use std::sync::Arc;\n\n    \
              use raftworks_sim::scenario::{{Judge, parse_run_action}};\n    \
              use raftworks_sim::{{Run, RunAction, Scenario, Time}};\n\n    \
-             let text = r{fence}\"{text}\"{fence};\n    \
+             let text = {text};\n    \
              let actions: [&str; {action_count}] = [{actions}];\n    \
              let violated: [&str; {violated_count}] = [{violated}];\n    \
              let holds: [bool; {hold_count}] = [{holds}];\n\n    \
@@ -229,11 +228,13 @@ fn proper(name: &str) -> String {
     }
 }
 
-/// As many signs as it takes for a text to end nowhere but at its end.
-fn fence_for(text: &str) -> String {
-    let mut fence = String::from("#");
-    while text.contains(&format!("\"{fence}")) {
-        fence.push('#');
+/// Returns a Rust string literal for `text`. Raw strings are easier to read, but they cannot
+/// hold their own delimiter, and rustc rejects some invisible characters in them.
+fn string_literal(text: &str) -> String {
+    let is_printable = |c: char| "\n\"'\\".contains(c) || c.escape_debug().len() == 1;
+    if text.chars().all(is_printable) && !text.contains("\"#") {
+        format!("r#\"{text}\"#")
+    } else {
+        format!("{text:?}")
     }
-    fence
 }

@@ -125,7 +125,7 @@ fn events_that_had_other_numbers_are_found() {
         action.number -= 1;
     }
     let moment = renumber(run.scenario(), 12, &mut actions, run.moment() - 1);
-    assert_eq!((&*actions, moment), (run.actions(), run.moment()));
+    assert_eq!((&*actions, moment), (run.actions(), Some(run.moment())));
 
     // A text whose time came, the next one, and what was done then were one event.
     let text = "servers 3\nat 1s say \"A\"\nthen say \"B\"\nthen crash 1\nthen say \"C\"\n";
@@ -134,19 +134,31 @@ fn events_that_had_other_numbers_are_found() {
     run.seek_time(Time(999_999));
     let before = run.moment();
     for (old, today) in [(0, 0), (before, before), (before + 1, before + 4)] {
-        assert_eq!(renumber(&scenario, 1, &mut [], old), today);
+        assert_eq!(renumber(&scenario, 1, &mut [], old), Some(today));
     }
 }
 
 #[test]
-fn any_text_survives_in_a_raw_string_and_any_name_is_one() {
+fn renumbering_simulates_a_bounded_number_of_events() {
+    let renumbered = |text: &str| {
+        let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
+        renumber(&scenario, 1, &mut [], u64::MAX)
+    };
+    let endless = "servers 3\nat 0s every 1ms write x=1\n";
+    assert_eq!(renumbered(endless), Some(u64::MAX));
+    assert_eq!(
+        renumbered(&format!("{endless}at 1000s say \"Late\"\n")),
+        None
+    );
+}
+
+#[test]
+fn any_title_gives_a_valid_literal_and_test_name() {
     let text = "title \"ends \\\"# here\"\nservers 1\nuntil 1s\n";
     let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
     let test = save::as_test(&Run::new(Arc::clone(&scenario), 1), "fn");
     assert!(test.contains("fn run_fn()"), "{test}");
-    assert!(
-        test.contains("r##\"title") && test.contains("\"##;"),
-        "{test}"
-    );
+    let literal = format!("let text = {:?};", scenario.to_string());
+    assert!(test.contains(&literal), "{test}");
     assert!(save::as_test(&Run::new(scenario, 1), "\u{e4}\u{f6}").contains("fn run_saved()"));
 }

@@ -15,8 +15,9 @@ pub use scale::{Scale, Unit};
 pub use shares::{Curve, Field, shares};
 pub use sweep::{Point as SweepPoint, sweep};
 
+use crate::escape;
 use crate::picture::Point;
-use crate::picture::svg::{Anchor, Drawing, escape};
+use crate::picture::svg::{Anchor, Drawing};
 
 /// How large letters on the axes are, and all others.
 const SMALL: f64 = 13.0;
@@ -53,9 +54,9 @@ impl Chart {
             text,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" class=\"chart\" role=\"img\"><title>"
         );
-        escape(&self.name, &mut text);
+        text.push_str(&escape::xml(&self.name));
         text.push_str("</title><desc>");
-        escape(note, &mut text);
+        text.push_str(&escape::xml(note));
         let _ = writeln!(
             text,
             "</desc><style>{}</style><rect class=\"behind\" width=\"{width}\" height=\"{height}\" rx=\"20\"/>{}</svg>",
@@ -95,7 +96,7 @@ mod tests {
     use raftworks_labs::sample::Sample;
 
     fn is_sound(chart: &Chart) {
-        let svg = chart.to_svg("raftworks lab bench --with \"a < b\"");
+        let svg = chart.to_svg("raftworks bench --compare \"a < b\"");
         for wrong in ["NaN", "inf", "a < b"] {
             assert!(!svg.contains(wrong), "{wrong} in {svg}");
         }

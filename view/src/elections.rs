@@ -149,7 +149,7 @@ impl Results {
         let named: Vec<(String, &Measured)> = self.named().collect();
         let mut text = String::from("%");
         for (name, _) in &named {
-            let _ = write!(text, ",{name}");
+            let _ = write!(text, ",{}", crate::escape::csv(name));
         }
         for percent in 1..=100_u32 {
             let _ = write!(text, "\n{percent}");
@@ -186,7 +186,7 @@ pub fn command(timing: Timing) -> String {
     let ((from, to), heartbeat) = (timing.election_timeout, timing.heartbeat());
     let (trip, disk) = (timing.round_trip, timing.disk);
     format!(
-        "raftworks lab timeouts --round-trip {trip}us --disk {disk}us --heartbeat {heartbeat}us --election-timeout {from}us..{to}us"
+        "raftworks plan timeouts --round-trip {trip}us --disk {disk}us --heartbeat {heartbeat}us --election-timeout {from}us..{to}us"
     )
 }
 

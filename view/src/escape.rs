@@ -79,7 +79,11 @@ pub fn shell(word: &str) -> Cow<'_, str> {
     if !word.is_empty() && word.chars().all(is_plain) {
         return Cow::Borrowed(word);
     }
-    Cow::Owned(format!("'{}'", word.replace('\'', "'\\''")))
+    // Backslashes go outside the quotes too, because fish treats them as escapes inside.
+    let escaped = replace(word, |c| {
+        matches!(c, '\'' | '\\').then(|| format!("'\\{c}'"))
+    });
+    Cow::Owned(format!("'{escaped}'"))
 }
 
 /// Escapes one CSV field. Text that a spreadsheet would evaluate as a formula gets a leading

@@ -6,8 +6,6 @@
 mod asked;
 mod measuring;
 
-use std::fmt::Write as _;
-
 use raftworks_labs::experiment::{Dial, Measure};
 use raftworks_labs::limits::Limit;
 use raftworks_labs::sample::Sample;
@@ -178,7 +176,7 @@ impl Results {
         };
         let mut text = String::from("settings,mean,p50,p90,p99,max,low,high\n");
         for (name, sample) in rows {
-            let _ = write!(text, "\"{}\"", name.replace('"', "\"\""));
+            text += &crate::escape::csv(&name);
             let parts = [0.5, 0.9, 0.99, 1.0].map(|part| sample.quantile(part));
             let (low, high) = sample.interval(measure.middle());
             for value in [sample.mean()].into_iter().chain(parts).chain([low, high]) {

@@ -109,7 +109,11 @@ fn words(event: &Event, host: Address) -> String {
     if !sent.is_empty() {
         let _ = write!(words, "; sends {}", sent.join(", "));
     }
-    words.replace(['\n', '\r'], " ")
+    // The record pattern is a JavaScript regular expression, where U+2028 and U+2029 also end a line.
+    words.replace(
+        |c: char| c.is_control() || "\u{2028}\u{2029}".contains(c),
+        " ",
+    )
 }
 
 /// A host's name, without spaces.

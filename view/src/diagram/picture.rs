@@ -309,6 +309,6 @@ fn write_label(svg: &mut String, label: &Label, paint: &str, surface: &str) {
             " stroke=\"{surface}\" stroke-width=\"3\" paint-order=\"stroke\""
         );
     }
-    let text = label.text.replace('&', "&amp;").replace('<', "&lt;");
+    let text = crate::escape::xml(&label.text);
     let _ = writeln!(svg, ">{text}</text>");
 }

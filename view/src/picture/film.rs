@@ -11,11 +11,11 @@ use std::fmt::Write as _;
 
 use raftworks_sim::{Run, Time, World};
 
-use super::svg::{Anchor, Drawing, escape, halves};
+use super::svg::{Anchor, Drawing, halves};
 use super::{Look, Moves, Part, Point, Room, Topic, class_of, message_opacity, patience_left};
 use crate::narration::{reading_ms, split, until_next_sentence};
 use crate::pace::{DEFAULT_SPEED, reading_speed};
-use crate::{told, words};
+use crate::{escape, told, words};
 use scene::Scene;
 pub use scene::Subject;
 use seen::{Place, Seen, Sheet};
@@ -131,13 +131,24 @@ fn most_lines(run: &Run, cut: &Cut) -> usize {
         let world = ahead.world();
         if let Some(caption) = world.caption() {
             let text = told(world, &caption.text);
-            most = most.max(small_lines(split(cut.read(&text)).1, cut.room).len());
+            most = most.max(small_lines(headline(cut.read(&text), cut.room).1, cut.room).len());
         }
         let goes_on = ahead.next_time().is_some_and(|time| time <= cut.until);
         if !goes_on || ahead.step_forward().is_none() {
             return most;
         }
     }
+}
+
+/// Splits a caption into its first sentence and the rest. A first sentence that would need a
+/// tiny font to fit on two lines is wrapped with the rest instead.
+fn headline(text: &str, room: Room) -> (&str, &str) {
+    let (first, rest) = split(text);
+    let per_line = ((room.width - 32.0) / 0.54 / SMALL_LETTERS) as usize;
+    if first.chars().count() / 2 + 4 > per_line {
+        return ("", text);
+    }
+    (first, rest)
 }
 
 /// What follows the first sentence, line by line.
@@ -205,7 +216,7 @@ impl Reel {
             }
             if is_still && !part.name.is_empty() {
                 markup.push_str("<title>");
-                escape(&part.name, &mut markup);
+                markup.push_str(&escape::xml(&part.name));
                 markup.push_str("</title>");
             }
             let key = match part.moves {
@@ -298,7 +309,7 @@ fn elements(inside: &str) -> impl Iterator<Item = &str> {
 /// What is said below the picture: the first sentence, on one line or two, and smaller what
 /// follows it.
 fn caption(text: &str, room: Room, lines: usize) -> Vec<String> {
-    let (text, more) = split(text);
+    let (text, more) = headline(text, room);
     // A letter is about half as wide as it is high.
     let fits = |letters: usize| (room.width - 32.0) / 0.54 / letters.max(1) as f64;
     let letters = text.chars().count();
@@ -306,7 +317,7 @@ fn caption(text: &str, room: Room, lines: usize) -> Vec<String> {
         Some((one, other)) => (vec![one, other], fits(letters / 2 + 4)),
         None => (vec![text], fits(letters)),
     };
-    let size = size.clamp(11.0, LETTERS);
+    let size = size.clamp(SMALL_LETTERS, LETTERS);
     let bottom = room.height - 24.0 - lines as f64 * SMALL_LINE;
     let first = bottom - (large.len() - 1) as f64 * size * 1.25;
     let at = |y| Point {
@@ -347,7 +358,7 @@ impl Film {
             text,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" class=\"cluster film\" role=\"img\"{theme}><title>"
         );
-        escape(&self.alt(), &mut text);
+        text.push_str(&escape::xml(&self.alt()));
         let _ = writeln!(
             text,
             "</title><style>{}{}</style><rect class=\"behind\" width=\"{width}\" height=\"{height}\" rx=\"20\"/>{}</svg>",

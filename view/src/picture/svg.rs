@@ -2,6 +2,7 @@
 
 use std::fmt::{Display, Write as _};
 
+use crate::escape;
 use crate::fixed::{Fixed, tenths};
 
 /// A place, in CSS pixels.
@@ -150,7 +151,7 @@ impl Drawing {
             self.number(name, value);
         }
         let _ = write!(self.0, " text-anchor=\"{}\">", anchor.name());
-        escape(&words.to_string(), &mut self.0);
+        self.0.push_str(&escape::xml(&words.to_string()));
         self.0.push_str("</text>");
     }
 
@@ -196,19 +197,6 @@ pub fn edits<'a>(before: &str, after: &'a str) -> Option<Vec<(u32, Edit<'a>)>> {
         place += u32::from(!new.starts_with('/'));
     }
     before.next().is_none().then_some(edits)
-}
-
-/// Writes a text so that it is one and nothing else.
-pub fn escape(text: &str, to: &mut String) {
-    for letter in text.chars() {
-        match letter {
-            '&' => to.push_str("&amp;"),
-            '<' => to.push_str("&lt;"),
-            '>' => to.push_str("&gt;"),
-            '"' => to.push_str("&quot;"),
-            other => to.push(other),
-        }
-    }
 }
 
 /// A text in two halves, broken between words, for where it is too long for one line.

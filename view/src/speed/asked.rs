@@ -6,6 +6,7 @@ use raftworks_labs::experiment::{Dial, MEASURES, Measure, Setting, Wrong, sweep}
 use raftworks_sim::scenario::{Order, Step};
 use raftworks_sim::{Action, Run, Scenario, save};
 
+use crate::escape;
 use crate::words;
 
 /// How many runs there are with each setting.
@@ -194,25 +195,25 @@ impl Experiment {
         let Ok(plan) = self.plan() else {
             return String::new();
         };
+        // A link can set these lines, and the command is meant to be pasted into a terminal.
         let option = |name: &str, line: &str| {
-            // Whatever a line says, a shell takes it as one word.
-            format!(" --{name} '{}'", line.replace('\'', "'\\''"))
+            format!(" --{name} {}", escape::shell(&escape::terminal(line)))
         };
         let lines = self.asked.settings.split(';').map(str::trim);
         let lines = lines.filter(|line| !line.is_empty());
         match plan {
-            Plan::Load(_) => format!("raftworks lab load {file} --seeds 0..{LOADED}"),
+            Plan::Load(_) => format!("raftworks load-test {file} --seeds 0..{LOADED}"),
             Plan::Tune { .. } => {
                 let tried: String = lines.map(|line| option("try", line)).collect();
-                format!("raftworks lab tune {file} --measure {what} --seeds 0..{RUNS}{tried}")
+                format!("raftworks tune {file} --metric {what} --seeds 0..{RUNS}{tried}")
             }
             Plan::Each { dials, .. } => {
                 let other = match &dials[..] {
                     [] if self.asked.settings.trim().is_empty() => String::new(),
-                    [] => option("with", &self.asked.settings),
+                    [] => option("compare", &self.asked.settings),
                     _ => lines.map(|line| option("sweep", line)).collect(),
                 };
-                format!("raftworks lab bench {file} --measure {what} --seeds 0..{RUNS}{other}")
+                format!("raftworks bench {file} --metric {what} --seeds 0..{RUNS}{other}")
             }
         }
     }

@@ -2,6 +2,7 @@
 //! scenario, sharing, help, and traces. While one is open, time stands still.
 
 use raftworks_view::command::{Command, always};
+use raftworks_view::escape;
 use raftworks_view::link::{decode, from_start, in_room, lab_query};
 use raftworks_view::page::{Change, Dialog, Room};
 use raftworks_view::words;
@@ -9,7 +10,6 @@ use web_sys::{HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::contents::Contents;
-use super::dropped::use_dropped;
 use super::editor::{Draft, Editor};
 use super::find::Find;
 use super::inspector;
@@ -19,9 +19,18 @@ use crate::browser;
 use crate::ui::icons::{Icon, icon};
 use crate::ui::{Ui, button, use_words};
 
+/// Properties of [`Dialogs`].
+#[derive(Properties, PartialEq)]
+pub(crate) struct DialogsProps {
+    pub(crate) ui: Ui,
+    /// The file that was last dropped on the page.
+    pub(crate) dropped: Option<web_sys::File>,
+}
+
 /// The dialog that is open, if one is.
 #[component]
-pub(crate) fn Dialogs(ui: &Ui) -> Html {
+pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
+    let DialogsProps { ui, dropped } = props;
     let player = &ui.player;
     use_words(player);
     let place = use_node_ref();
@@ -29,10 +38,9 @@ pub(crate) fn Dialogs(ui: &Ui) -> Html {
     let tracing = use_memo(player.clone(), |player| Tracing::new(player.clone()));
     let open = ui.run.reform(|dialog| Command::Page(Change::Open(dialog)));
     let close = ui.run.reform(|()| Command::Page(Change::Close));
-    let dropped = use_dropped(&open);
     {
         let tracing = (*tracing).clone();
-        use_effect_with(dropped, move |dropped| {
+        use_effect_with(dropped.clone(), move |dropped| {
             if let Some(file) = dropped {
                 tracing.wish(Wish::Read(Source::File(file.clone())));
             }
@@ -170,7 +178,7 @@ fn Share(ui: &Ui) -> Html {
     let from_start = decode(moment).map(|link| from_start(ui.page.room, link));
     let from_start = [page, "#", &from_start.unwrap_or_default()].concat();
     let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
-    let moment = moment.replace('&', "&amp;");
+    let (folder, moment) = (escape::html(folder), escape::html(moment));
     let element = format!(
         "<script type=\"module\" src=\"{folder}/raft-playground.js\"></script> <raft-playground link=\"#{moment}\"></raft-playground>"
     );
