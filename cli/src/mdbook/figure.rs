@@ -1,0 +1,124 @@
+//! Converts a `raft` code block to one line of HTML.
+
+use std::fmt::Write as _;
+use std::sync::Arc;
+
+use raftworks_sim::{Run, Scenario, Time};
+use raftworks_view::embedding::{VIEWS, View, find};
+use raftworks_view::page::Panel;
+use raftworks_view::picture::Room;
+use raftworks_view::picture::film::{Cut, Subject, film};
+use raftworks_view::{escape, scenarios};
+
+use super::block::{Block, OWN_OPTIONS};
+use crate::moment::moment;
+
+type Options<'a> = [(&'a str, Option<&'a str>)];
+
+/// Returns the block's listing, its player, or both.
+pub(super) fn html(block: &Block<'_>) -> Result<String, String> {
+    let options = block.options()?;
+    let file = value(&options, "file");
+    // A browser would read a lone carriage return as a line break, but the parser does not.
+    let text = block.text(file)?.replace("\r\n", "\n").replace('\r', " ");
+    let mut html = String::new();
+    if !block.plays() || options.iter().any(|(name, _)| *name == "text") {
+        // mdBook cannot highlight scenarios, but their comments, strings and numbers look like
+        // Python's.
+        let code = escape::html(&text);
+        html = format!("<pre><code class=\"language-python\">{code}</code></pre>");
+    }
+    if block.plays() {
+        let scenario = Arc::new(block.parse(file, &text)?);
+        html += &player(&scenario, &text, &options).map_err(|error| block.error(&error, None))?;
+    }
+    Ok(html)
+}
+
+fn value<'a>(options: &Options<'a>, name: &str) -> Option<&'a str> {
+    options.iter().find(|option| option.0 == name)?.1
+}
+
+/// Returns a `<raft-playground>` element with a poster inside.
+fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result<String, String> {
+    let seed = value(options, "seed").map_or(Ok(scenario.seed), str::parse);
+    let seed = seed.map_err(|_| "invalid seed: expected a non-negative integer")?;
+    let mut run = Run::new(Arc::clone(scenario), seed);
+    let mut time = |name| {
+        let time = value(options, name).map(|when| moment(&mut run, when));
+        time.transpose()
+            .map_err(|error| format!("invalid {name}: {error}"))
+    };
+    let (start, end) = (time("start")?, time("end")?);
+
+    let mut html = String::from("<raft-playground");
+    let mut attribute = |name: &str, value: Option<&str>| {
+        let _ = match value {
+            Some(value) => write!(html, " {name}=\"{}\"", escape::html(value)),
+            None => write!(html, " {name}"),
+        };
+    };
+    for &(name, value) in options {
+        match (name, start, end) {
+            ("start", Some(time), _) | ("end", _, Some(time)) => {
+                attribute(name, Some(&format!("{}us", time.0)));
+            }
+            _ if OWN_OPTIONS.contains(&name) => {}
+            _ => attribute(name, value),
+        }
+    }
+    if value(options, "title").is_none() && !scenario.title.is_empty() {
+        attribute("title", Some(&scenario.title));
+    }
+    // The player already has the built-in scenarios.
+    match scenarios::LIST.iter().find(|file| file.text() == text) {
+        Some(file) => attribute("scenario", Some(file.key)),
+        None => attribute("text", Some(text)),
+    }
+    let poster = poster(
+        Run::new(Arc::clone(scenario), seed),
+        start.unwrap_or_default(),
+        poster_subject(value(options, "views").unwrap_or_default())?,
+    );
+    Ok(format!("{html}>{poster}</raft-playground>"))
+}
+
+/// Returns the first of `views` that can be rendered as an image.
+fn poster_subject(views: &str) -> Result<Subject, String> {
+    let mut subjects = Vec::new();
+    for name in views.split_whitespace() {
+        let known = VIEWS.map(|(name, _)| name).join(", ");
+        let view = find(&VIEWS, name);
+        match view.ok_or_else(|| format!("unknown view \"{name}\": expected one of {known}"))? {
+            View::Picture => subjects.push(Subject::Cluster),
+            View::Sequence => subjects.push(Subject::Sequence),
+            View::Panel(Panel::Logs) => subjects.push(Subject::Logs),
+            View::Panel(_) | View::Worlds => {}
+        }
+    }
+    Ok(subjects.first().copied().unwrap_or_default())
+}
+
+/// Returns a self-contained image of the run at `time`.
+fn poster(mut run: Run, time: Time, subject: Subject) -> String {
+    run.seek_time(time);
+    let (width, height) = (800.0, 600.0);
+    let cut = Cut {
+        subject,
+        room: Room {
+            width,
+            height,
+            ..Room::default()
+        },
+        from: time,
+        until: time,
+        has_captions: true,
+        name: "f",
+    };
+    let film = film(run, &cut);
+    format!(
+        "<img src=\"{}\" alt=\"{}\" width=\"{width}\" height=\"{height}\">",
+        escape::svg_data_url(&film.to_svg(None)),
+        escape::html(&film.alt())
+    )
+}
