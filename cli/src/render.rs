@@ -1,64 +1,68 @@
-//! `raftworks picture`: the cluster at a moment, or a stretch of its run that moves by
-//! itself, as one SVG file for documents and slides.
+//! `raftworks render`: writes a run as a static or animated SVG for documents and slides.
 
-use std::path::PathBuf;
+use std::path::{MAIN_SEPARATOR, PathBuf};
 
 use clap::{Args, ValueEnum};
 use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};
+use raftworks_view::escape;
 use raftworks_view::picture::Room;
 use raftworks_view::picture::film::{Cut, Subject, film};
 use raftworks_view::words::{self, Language};
 
-use crate::exit::{GOOD, complain, say};
+use crate::exit::{SUCCESS, print, print_data, status};
 use crate::input::cannot;
 use crate::moment::within;
 use crate::played::Played;
 
-/// What to draw, and how.
+/// Arguments of `raftworks render`.
 #[derive(Args)]
-pub(crate) struct PictureArguments {
+pub(crate) struct RenderArguments {
     #[command(flatten)]
     played: Played,
-    /// The moment: a time such as 1.2s, or how a sentence of the scenario begins. Without it, the end, or the moment of
-    /// the link.
-    #[arg(long, value_name = "MOMENT", conflicts_with_all = ["from", "to"])]
+    /// Render a still image at a time (1.2s) or at the caption that starts with this text
+    /// [default: the end of the run, or the time in the link]
+    #[arg(long, value_name = "WHEN", conflicts_with_all = ["from", "to"])]
     at: Option<String>,
-    /// Where a moving picture begins, in the same way. It plays as slowly as its texts are read;
-    /// of long ones it shows the first sentence.
-    #[arg(long, value_name = "MOMENT", requires = "to")]
+    /// Render an animation that starts at this time or caption [default with --to: 0s]
+    #[arg(long, value_name = "WHEN")]
     from: Option<String>,
-    /// Where it ends, and begins again: just before a sentence that is given.
-    #[arg(long, value_name = "MOMENT", requires = "from")]
+    /// End the animation at this time, or just before this caption [default with --from: the
+    /// end of the run]
+    #[arg(long, value_name = "WHEN")]
     to: Option<String>,
-    /// What is drawn: the cluster on its ring, its logs, or the sequence of its messages.
+    /// View to render
     #[arg(long, value_enum, default_value_t = View::Picture)]
     view: View,
-    /// The file to write; without it, the picture goes to standard output.
+    /// Write the SVG to this file and print a Markdown image link [default: standard output]
     #[arg(short, long, value_name = "FILE.svg", value_parser = svg)]
     output: Option<PathBuf>,
-    /// How wide it is, in pixels.
-    #[arg(long, default_value_t = 800, value_parser = clap::value_parser!(u16).range(280..=4000))]
+    /// Image width in pixels
+    // Small enough that the labels stay readable when a phone scales the image down.
+    #[arg(long, default_value_t = 440, value_parser = clap::value_parser!(u16).range(280..=4000))]
     width: u16,
-    /// How high it is, in pixels.
-    #[arg(long, default_value_t = 560, value_parser = clap::value_parser!(u16).range(240..=4000))]
+    /// Image height in pixels
+    #[arg(long, default_value_t = 480, value_parser = clap::value_parser!(u16).range(240..=4000))]
     height: u16,
-    /// Its colours: those that the reader's system prefers, or always the same.
+    /// Color theme; auto follows the viewer's system setting
     #[arg(long, value_enum, default_value_t = Theme::Auto)]
     theme: Theme,
-    /// The language of its words: en or de.
+    /// Language of the labels and captions: en or de
     #[arg(long, default_value = "en", value_parser = language)]
     lang: Language,
-    /// Leave out what the scenario says.
+    /// Omit the captions
     #[arg(long)]
     no_text: bool,
 }
 
-/// As in the attribute `views` of the element.
+/// The names match the element's `views` attribute.
 #[derive(Clone, Copy, ValueEnum)]
 enum View {
+    /// The servers and the messages in flight
     Picture,
+    /// Each server's log, aligned by index
     Logs,
+    /// A sequence diagram of the messages
     Sequence,
 }
 
@@ -79,7 +83,7 @@ enum Theme {
     Dark,
 }
 
-/// The name of a picture.
+/// Parses the name of an SVG file.
 pub(crate) fn svg(name: &str) -> Result<PathBuf, String> {
     let path = PathBuf::from(name);
     let is_svg = path
@@ -87,43 +91,51 @@ pub(crate) fn svg(name: &str) -> Result<PathBuf, String> {
         .is_some_and(|it| it.eq_ignore_ascii_case("svg"));
     is_svg
         .then_some(path)
-        .ok_or_else(|| "expected a name that ends in .svg".to_owned())
+        .ok_or_else(|| "the file name must end in .svg".to_owned())
 }
 
 fn language(code: &str) -> Result<Language, String> {
     Language::of(code).ok_or_else(|| "expected en or de".to_owned())
 }
 
-/// From when to when it is drawn; a still has one moment.
-fn stretch(
+/// Returns the first and last time to render. They are equal for a still image.
+fn time_range(
     run: &mut Run,
-    arguments: &PictureArguments,
-    at: Option<Time>,
+    arguments: &RenderArguments,
+    link_time: Option<Time>,
 ) -> Result<(Time, Time), String> {
-    let end = run.scenario().until.max(at.unwrap_or_default());
-    let mut find = |name: &str, words: &str| within(run, end, name, words);
-    if let (Some(from), Some(to)) = (&arguments.from, &arguments.to) {
-        let (from, until) = (find("from", from)?, find("to", to)?);
-        // The sentence that ends it is not in it.
-        let is_sentence = parse_time(to).is_none();
-        let until = Time(until.0.saturating_sub(u64::from(is_sentence)));
-        if until <= from {
-            return Err("expected --to to be later than --from".to_owned());
-        }
-        return Ok((from, until));
-    }
-    let at = match &arguments.at {
-        Some(words) => find("at", words)?,
-        None => at.unwrap_or(end),
+    let end = run.scenario().until.max(link_time.unwrap_or_default());
+    let mut find = |option: &str, when: Option<&str>| {
+        let time = when.map(|when| within(run, end, option, when));
+        time.transpose()
     };
-    Ok((at, at))
+    let (from, to) = (arguments.from.as_deref(), arguments.to.as_deref());
+    if from.is_none() && to.is_none() {
+        let at = find("at", arguments.at.as_deref())?;
+        let at = at.or(link_time).unwrap_or(end);
+        return Ok((at, at));
+    }
+    let first = find("from", from)?.unwrap_or_default();
+    let last = find("to", to)?.unwrap_or(end);
+    // A caption given to --to is not part of the animation.
+    let ends_at_caption = to.is_some_and(|to| parse_time(to).is_none());
+    let last = Time(last.0.saturating_sub(u64::from(ends_at_caption)));
+    if first < last {
+        return Ok((first, last));
+    }
+    Err(match (from, to) {
+        (_, None) => "--from must be before the end of the run",
+        (None, _) => "--to must be after the start of the run",
+        _ => "--to must be later than --from",
+    }
+    .to_owned())
 }
 
 /// Runs the command.
-pub(crate) fn run(arguments: &PictureArguments) -> Result<u8, String> {
+pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
     words::choose(arguments.lang);
-    let (mut run, moment) = arguments.played.open()?;
-    let (from, until) = stretch(&mut run, arguments, moment)?;
+    let (mut run, link_time) = arguments.played.open()?;
+    let (from, until) = time_range(&mut run, arguments, link_time)?;
     run.seek_time(from);
     let cut = Cut {
         subject: arguments.view.into(),
@@ -144,19 +156,22 @@ pub(crate) fn run(arguments: &PictureArguments) -> Result<u8, String> {
         Theme::Dark => Some("dark"),
     });
     let Some(path) = &arguments.output else {
-        say(&svg)?;
-        return Ok(GOOD);
+        print_data(&svg)?;
+        return Ok(SUCCESS);
     };
     std::fs::write(path, &svg).map_err(|error| cannot("write", path, &error))?;
-    // What is written in Markdown, and on standard error what else there is to know.
-    let alt = film.alt().replace(['[', ']'], "");
-    say(&format!("![{alt}]({})\n", path.display()))?;
-    let kilobytes = svg.len().div_ceil(1_000);
-    complain(&if from < until {
+    let url = path.to_string_lossy().replace(MAIN_SEPARATOR, "/");
+    print(&format!(
+        "![{}]({})\n",
+        escape::markdown(&film.alt()),
+        escape::url_path(&url)
+    ))?;
+    let (name, kilobytes) = (path.display(), svg.len().div_ceil(1_000));
+    status(&if from < until {
         let seconds = film.length_ms / 1_000.0;
-        format!("{kilobytes} kB, {seconds:.1} s, then it begins again")
+        format!("Wrote {name} ({kilobytes} kB, loops every {seconds:.1} s)")
     } else {
-        format!("{kilobytes} kB")
+        format!("Wrote {name} ({kilobytes} kB)")
     });
-    Ok(GOOD)
+    Ok(SUCCESS)
 }

@@ -12,7 +12,9 @@ use crate::logs::{CellView, RowView, logs, rows};
 const NAMES: f64 = 128.0;
 /// How large a cell is at most, and how far one is from the next.
 const CELL: f64 = 44.0;
-const GAP: f64 = 5.0;
+const GAP: f64 = 3.0;
+/// The smallest cell that still has room for a two-digit term.
+const NARROWEST_CELL: f64 = 17.0;
 /// Above the cells stands their index.
 const HEAD: f64 = 26.0;
 const MARGIN: f64 = 20.0;
@@ -31,10 +33,12 @@ impl Table {
     pub(super) fn new(room: Room, world: &World) -> Table {
         let rows = world.hosts().len().max(1) as f64;
         let high = (room.height - HEAD - 2.0 * MARGIN) / rows - GAP;
-        let cell = high.clamp(10.0, CELL);
         let width = room.width - NAMES - 2.0 * MARGIN;
-        let fit = (width / (cell + GAP)).floor().max(1.0) as u64;
         let longest = logs(world, None, 1, &(0..0)).longest;
+        // Shrink the cells before hiding entries.
+        let wide = (width / (longest + 1) as f64).floor() - GAP;
+        let cell = high.min(wide.max(NARROWEST_CELL)).clamp(10.0, CELL);
+        let fit = (width / (cell + GAP)).floor().max(1.0) as u64;
         // One is left empty: that is where the next entry goes.
         let columns = fit.min(longest + 1).max(1);
         let wide = columns as f64 * (cell + GAP) + NAMES;
@@ -106,7 +110,7 @@ impl Table {
         };
         let corner = at.plus(inset, inset);
         drawing.rectangle(&format!("cell{open} {term}"), corner, (size, size), round);
-        let letters = (self.cell * 0.4).max(10.0);
+        let letters = (self.cell * 0.4).max(11.0);
         let middle = at.plus(self.cell / 2.0, self.cell / 2.0 + letters * 0.36);
         drawing.text(
             &format!("cell-n{open} {term}"),
