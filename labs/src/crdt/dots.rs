@@ -1,4 +1,4 @@
-//! Sets, registers and maps whose removals leave nothing behind.
+//! Sets and maps that need no tombstones.
 //!
 //! Every change has a *dot*: its replica, and which of its changes it is. What a replica has
 //! heard of is a version vector. A dot that one replica has heard of and does not hold any
@@ -74,9 +74,6 @@ pub struct Keyed<K, V> {
 /// A set in which adding wins over removing.
 pub type AddWinsSet<T> = Keyed<T, ()>;
 
-/// A register that keeps all values written by replicas that did not know of each other.
-pub type MvRegister<V> = Keyed<(), V>;
-
 impl<K, V> Default for Keyed<K, V> {
     fn default() -> Self {
         Keyed {
@@ -141,8 +138,9 @@ impl<K: Ord + Clone, V: Clone + PartialEq> Keyed<K, V> {
         self.keys.keys().filter(is_gone).copied().collect()
     }
 
-    /// How many numbers it has to keep.
-    pub fn room(&self) -> usize {
+    /// Returns the number of dots and version vector entries that are stored.
+    #[cfg(test)]
+    pub(super) fn room(&self) -> usize {
         let held = self.held.values().map(BTreeMap::len);
         self.heard.up_to.len() + self.heard.more.len() + held.sum::<usize>()
     }

@@ -1,9 +1,9 @@
-//! Conflict-free replicated data types: values that every replica changes without asking the
-//! others, and that are the same everywhere once all know of all changes.
+//! Conflict-free replicated data types (CRDTs): values that each replica updates without
+//! coordination, and that converge once every replica has seen every update.
 //!
-//! Each change returns a *delta*: a small value of the same type, which the others merge. How
-//! deltas get to them is in `sync`; which laws merging must keep, and designs that break
-//! them, are in `laws` and `gallery`.
+//! Each update returns a *delta*, a small value of the same type that other replicas merge.
+//! [`sync`] has the protocols that deliver updates. The merge laws are property tests in
+//! `tests.rs`.
 
 #![allow(
     clippy::return_self_not_must_use,
@@ -13,32 +13,27 @@
 mod bounded;
 mod counter;
 mod dots;
-pub mod gallery;
-pub mod laws;
 mod register;
-mod sequence;
 pub mod sync;
 
 pub use bounded::BoundedCounter;
 pub use counter::{GCounter, PnCounter};
-pub use dots::{AddWinsSet, Keyed, MvRegister};
+pub use dots::{AddWinsSet, Keyed};
 pub use register::LwwRegister;
-pub use sequence::Sequence;
 
-/// A value that takes in what another replica knows. The order does not matter, and neither
-/// does how often it hears the same.
+/// A state-based CRDT. Merging is commutative, associative and idempotent.
 pub trait Merge: Clone + PartialEq {
-    /// Takes it in.
+    /// Merges another replica's state into this one.
     fn merge(&mut self, other: &Self);
 
-    /// Whether there is nothing to learn from the other one.
+    /// Returns whether merging `other` would change nothing.
     fn knows(&self, other: &Self) -> bool {
         let mut both = self.clone();
         both.merge(other);
         both == *self
     }
 
-    /// The smallest values that make it up when they are merged: its join decomposition.
+    /// Returns the join decomposition: the smallest values that merge to this one.
     fn parts(&self) -> Vec<Self> {
         vec![self.clone()]
     }

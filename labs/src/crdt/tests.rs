@@ -117,7 +117,6 @@ proptest! {
     #[test]
     fn registers(moves in moves()) {
         hold(&moves, |it: &mut LwwRegister<u8>, who, what| it.write(who, Time(what.into()), what));
-        hold(&moves, |it: &mut MvRegister<u8>, who, what| it.set(who, (), what));
     }
 
     #[test]
@@ -127,14 +126,6 @@ proptest! {
             _ => it.remove(what % 8 - 1),
         });
         hold(&moves, |it: &mut Keyed<u8, u8>, who, what| it.set(who, what % 4, what));
-    }
-
-    #[test]
-    fn sequences(moves in moves()) {
-        hold(&moves, |it: &mut Sequence<u8>, who, what| match what % 4 {
-            0 => it.remove(usize::from(what / 4)),
-            _ => it.insert(who, usize::from(what % 16), what),
-        });
     }
 }
 
@@ -154,24 +145,6 @@ fn adding_wins_over_removing_and_leaves_no_trace() {
     }
     one.remove("milk");
     assert_eq!((one.keys().count(), one.room()), (0, 2));
-}
-
-#[test]
-fn what_is_written_together_stays_together() {
-    let mut one = Sequence::default();
-    let mut other = Sequence::default();
-    for (place, letter) in "raft".chars().enumerate() {
-        one.insert(ServerId(1), place, letter);
-    }
-    for (place, letter) in "paxos".chars().enumerate() {
-        other.insert(ServerId(2), place, letter);
-    }
-    one.merge(&other);
-    let text: String = one.elements().collect();
-    assert!(
-        ["raftpaxos", "paxosraft"].contains(&text.as_str()),
-        "{text}"
-    );
 }
 
 #[test]
