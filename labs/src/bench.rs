@@ -272,9 +272,9 @@ fn wide_area() -> Vec<Line> {
         ],
     };
     vec![
-        line("one of five failed", "at 0s crash 5\n", 475.0, 1_500.0),
+        line("1 of 5 servers down", "at 0s crash 5\n", 475.0, 1_500.0),
         line(
-            "two of five failed",
+            "2 of 5 servers down",
             "at 0s crash 5\nat 0s crash 4\n",
             650.0,
             3_000.0,
@@ -304,9 +304,9 @@ fn backoff() -> Vec<Line> {
             .collect(),
     };
     vec![
-        line("as before", "redraw", Some(1_330.0)),
-        line("a span of their own", "candidates 23ms..46ms", None),
-        line("twice as long each time", "exponential", None),
+        line("no backoff", "redraw", Some(1_330.0)),
+        line("candidate timeout", "candidates 23ms..46ms", None),
+        line("exponential", "exponential", None),
         line("both", "both 23ms..46ms", Some(281.0)),
     ]
 }

@@ -27,7 +27,7 @@ pub enum Measure {
 
 /// All of them, with the names by which they are asked for.
 pub const MEASURES: [(&str, Measure); 5] = [
-    ("without-leader", Measure::WithoutLeader),
+    ("failover", Measure::WithoutLeader),
     ("latency", Measure::Latency),
     ("throughput", Measure::Throughput),
     ("elections", Measure::Elections),

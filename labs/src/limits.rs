@@ -41,9 +41,9 @@ pub const PARTS: [(&str, Part); 9] = [
     ("leader-disk", Part::LeaderDisk),
     ("disks", Part::Disks),
     ("state-machine", Part::StateMachine),
-    ("turn", Part::Turn),
+    ("stalls", Part::Turn),
     ("timer", Part::Timer),
-    ("pauses", Part::Pauses),
+    ("idle", Part::Pauses),
 ];
 
 /// So many runs tell.

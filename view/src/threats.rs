@@ -193,7 +193,7 @@ mod tests {
             threat: Threat::Heartbeat,
             protection: Protection::Numbers,
         };
-        let better = Some((numbered, "Number the messages"));
+        let better = Some((numbered, "Add replay protection"));
         assert_eq!(keys.better, better);
         let numbers = view(Threat::Heartbeat, Protection::Numbers, &trials).unwrap();
         assert_eq!(

@@ -34,7 +34,7 @@ pub enum Field {
 /// All of it, with the names that links have for it, in the order of the page.
 pub const FIELDS: [(&str, Field); 4] = [
     ("round-trip", Field::RoundTrip),
-    ("slow-round-trip", Field::SlowRoundTrip),
+    ("round-trip-p99", Field::SlowRoundTrip),
     ("disk", Field::Disk),
     ("heartbeat", Field::Heartbeat),
 ];
@@ -95,7 +95,7 @@ impl Asked {
             let place = FIELDS.iter().position(|(known, _)| *known == name);
             let place = place.ok_or((
                 name,
-                Wanted::OneOf("round-trip, slow-round-trip, disk, heartbeat"),
+                Wanted::OneOf("round-trip, round-trip-p99, disk, heartbeat"),
             ))?;
             words
                 .next()
@@ -182,7 +182,7 @@ impl Experiment {
         let fields = FIELDS.map(|(name, field)| format!(" --{name} {}", self.value(field)));
         let Conditions { loss, servers, .. } = self.conditions;
         let fields = fields.concat();
-        format!("raftworks lab timeouts{fields} --loss {loss} --servers {servers}")
+        format!("raftworks plan timeouts{fields} --loss {loss} --servers {servers}")
     }
 }
 
@@ -394,7 +394,7 @@ mod tests {
     fn what_the_reader_says_counts() {
         let (experiment, results) = asked("servers 5\n", ["80ms", "", "5ms", "100ms"]);
         assert_eq!(experiment.value(Field::SlowRoundTrip), "96ms");
-        let command = "raftworks lab timeouts --round-trip 80ms --slow-round-trip 96ms --disk 5ms --heartbeat 100ms --loss 0.001 --servers 5";
+        let command = "raftworks plan timeouts --round-trip 80ms --round-trip-p99 96ms --disk 5ms --heartbeat 100ms --loss 0.001 --servers 5";
         assert_eq!(experiment.command(), command);
         assert!(results.found.unwrap().advice.election_timeout.0 > 500_000);
         for (fields, why) in [

@@ -291,7 +291,7 @@ fn worlds(browser: &Browser<'_>, server: &Server) -> Step {
     ends("20 €", "\u{2212}60 €")?;
     browser.click("[data-part=ending] summary")?;
     let ledger = browser.text("[data-part=ending] p")?;
-    check(&ledger, ledger.contains("Ben got 80"))?;
+    check(&ledger, ledger.contains("Ben withdrew 80"))?;
     let shared = browser.run("return raftworks.link().split('#')[1]")?;
     let digest = browser.run("return raftworks.digest()")?;
     at(2_700)?;

@@ -66,16 +66,15 @@ impl fmt::Display for NoEvidence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             NoEvidence::NotHexadecimal => {
-                f.write_str("expected keys, messages and signatures in hexadecimal digits")
+                f.write_str("the key, the messages and the signatures must be hexadecimal")
             }
-            NoEvidence::Unreadable => f.write_str("one of the messages cannot be read"),
+            NoEvidence::Unreadable => f.write_str("one of the messages cannot be decoded"),
             NoEvidence::NotSigned(place) => {
-                write!(
-                    f,
-                    "message {place} does not bear the signature of the server"
-                )
+                write!(f, "message {place} has an invalid signature")
             }
-            NoEvidence::NoContradiction => f.write_str("an honest server may say both"),
+            NoEvidence::NoContradiction => {
+                f.write_str("the two messages do not contradict each other")
+            }
         }
     }
 }

@@ -27,7 +27,7 @@ pub fn play(app: App, run: Run) -> Outcome {
 /// The same with each way in which replicas can hear of each other, and its name.
 pub fn play_each_way(app: App, run: &Run) -> [(&'static str, Outcome); 4] {
     [
-        ("whole states", play_by::<States<Data>>(app, run.fork())),
+        ("full state", play_by::<States<Data>>(app, run.fork())),
         ("deltas", play(app, run.fork())),
         ("operations", play_by::<Operations<Data>>(app, run.fork())),
         ("Merkle tree", play_by::<Merkle>(app, run.fork())),

@@ -1,6 +1,6 @@
 //! What a link asks in a laboratory: `ask=turned 3 1-2`, `ask=voters 1 2 3`, or `ask=quorums 2 2`
 //! of the cluster, `ask=latency` of what the reader plays, `ask=election-timeout 50ms..100ms` of elections,
-//! `ask=round-trip 12ms` of timeouts, and `ask=heartbeat keys` of attacks.
+//! `ask=round-trip 12ms` of timeouts, and `ask=replay-heartbeat keys` of attacks.
 
 use std::fmt::Display;
 
@@ -111,7 +111,7 @@ pub fn recall(fragment: &str, world: &World) -> Result<Change, LinkError> {
         (Some(Room::Speed), asked) => Change::Try(speed::Asked {
             what: asked.map_or(Ok(speed::Asked::default().what), |text| {
                 let known = What::all().find(|it| it.0 == text).map(|it| it.1);
-                let names = "latency, without-leader, load, \u{2026}";
+                let names = "latency, failover, load, \u{2026}";
                 known.ok_or_else(|| bad(ASK, (text, Wanted::OneOf(names))))
             })?,
             settings: value(&pairs, TUNE)
@@ -143,7 +143,7 @@ fn read_attack(text: &str) -> Result<Tested, (&str, Wanted)> {
         (Some(&threat), Some(protection)) => Ok(Tested { threat, protection }),
         _ => Err((
             text,
-            Wanted::OneOf("heartbeat keys, votes signatures, \u{2026}"),
+            Wanted::OneOf("replay-heartbeat keys, forge-votes signatures, \u{2026}"),
         )),
     }
 }
@@ -316,7 +316,10 @@ mod tests {
             ("room=elections&before=disk", "a time from 50"),
             ("room=speed&ask=speed", "one of latency"),
             ("room=timeouts&ask=ping+5ms", "one of round-trip"),
-            ("room=threats&ask=votes", "one of heartbeat keys"),
+            (
+                "room=threats&ask=forge-votes",
+                "one of replay-heartbeat keys",
+            ),
         ] {
             let refused = recall(link, run.world()).unwrap_err().to_string();
             assert!(refused.contains(why), "{refused}");

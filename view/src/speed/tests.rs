@@ -114,6 +114,6 @@ fn what_cannot_be_measured_is_told_before_anything_starts() {
     assert!(
         quoted
             .command("mine.raft")
-            .ends_with("--with 'title \"it'\\''s\"'")
+            .ends_with("--compare 'title \"it'\\''s\"'")
     );
 }

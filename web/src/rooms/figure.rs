@@ -12,7 +12,7 @@ use super::saving::{SAVED, Save, Saved};
 use crate::player::Player;
 use crate::ui::Ui;
 
-const COMMAND: &str = "raftworks lab bench --preset figure-16";
+const COMMAND: &str = "raftworks bench --preset figure-16";
 
 /// The room.
 pub(crate) fn room(ui: &Ui) -> Html {
@@ -46,7 +46,7 @@ fn Figure(ui: &Ui) -> Html {
                 <p class="quiet">{ words.fitted }</p>
                 <div class="do">
                     <Save name="figure-16" again={COMMAND} made={Rc::clone(&results) as Rc<dyn Saved>} />
-                    <a class="plain" href="failover.html" target="_blank" rel="noopener">{ words::labs().how }</a>
+                    <a class="plain" href="book/failover.html" target="_blank" rel="noopener">{ words::labs().how }</a>
                 </div>
             </section>
             <section class="picture">

@@ -43,8 +43,8 @@ pub(in crate::words) const THREATS: Threats = Threats {
     },
     protections: ProtectionNames {
         nothing: "Nichts",
-        keys: "Schlüssel",
-        numbers: "Nummern",
+        keys: "MAC",
+        numbers: "Replay-Schutz",
         encryption: "Ver\u{ad}schlüsselung",
         signatures: "Signa\u{ad}turen",
     },
