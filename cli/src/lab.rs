@@ -1,98 +1,72 @@
-//! `raftworks lab`: the laboratories on the command line.
+//! The commands that run the labs: `bench`, `tune`, `load-test`, `plan`, `attack` and `crdt`.
+//!
+//! The computations are in `raftworks-labs`. These modules parse arguments and format results.
 
-mod bench;
-mod laws;
-mod leader;
-mod load;
+pub(crate) mod bench;
+pub(crate) mod leader;
+pub(crate) mod load;
 mod overlap;
 mod plan;
-mod quorum;
+pub(crate) mod quorum;
 mod runs;
 mod table;
-mod threats;
-mod timeouts;
-mod tune;
+pub(crate) mod threats;
+pub(crate) mod timeouts;
+pub(crate) mod tune;
 pub(crate) mod worlds;
 
 use std::fmt::Display;
 
-use clap::Subcommand;
 use raftworks_sim::ServerId;
 use serde::Serialize;
 
-use crate::exit::say;
-use bench::BenchArguments;
-use laws::LawsArguments;
-use leader::LeaderArguments;
-use load::LoadArguments;
-use quorum::{QuorumArguments, probability};
-use threats::ThreatsArguments;
-use timeouts::TimeoutArguments;
-use tune::TuneArguments;
-use worlds::WorldsArguments;
+use crate::exit::{print, print_json, success_if, verdict};
+use crate::shell::this_command;
 
-#[derive(Subcommand)]
-pub(crate) enum Lab {
-    /// How many servers may fail: guaranteed and lucky failures, the smallest quorums, what
-    /// blocks them, and how much of the time the cluster works. And how to get from these
-    /// voters to others.
-    Quorum(QuorumArguments),
-    /// With which leader writes are the fastest, and how long they take with each.
-    Leader(LeaderArguments),
-    /// What comes of a scenario that runs again and again: how long it is without a leader, how
-    /// long answers take, and how that changes with other settings. Or an experiment whose
-    /// outcome was published.
-    Bench(BenchArguments),
-    /// Which of some settings are better, tried one after the other.
-    Tune(TuneArguments),
-    /// How many requests a second a cluster bears.
-    Load(LoadArguments),
-    /// Which election timeouts suit a network and its disks.
-    Timeouts(TimeoutArguments),
-    /// Does an application need Raft? The same requests, faults and links, with Raft and with
-    /// servers that answer by themselves and tell each other afterwards.
-    Worlds(WorldsArguments),
-    /// Who can harm a cluster? Attacks on the messages between servers, each against each way to
-    /// protect them.
-    Threats(ThreatsArguments),
-    /// How replicated data types go wrong: the shortest way to break each of some that are
-    /// often written so, and the right ones beside them.
-    Laws(LawsArguments),
-}
-
-/// Runs the command.
-pub(crate) fn run(lab: &Lab) -> Result<u8, String> {
-    match lab {
-        Lab::Quorum(arguments) => quorum::run(arguments),
-        Lab::Leader(arguments) => leader::run(arguments),
-        Lab::Bench(arguments) => bench::run(arguments),
-        Lab::Tune(arguments) => tune::run(arguments),
-        Lab::Load(arguments) => load::run(arguments),
-        Lab::Timeouts(arguments) => timeouts::run(arguments),
-        Lab::Worlds(arguments) => worlds::run(arguments),
-        Lab::Threats(arguments) => threats::run(arguments),
-        Lab::Laws(arguments) => laws::run(arguments),
-    }
-}
-
-/// Prints an answer as JSON, or in words.
-fn tell<T: Serialize>(
-    answer: &T,
+/// Prints the result of a check and returns its exit code: either `report` as JSON, or `text`
+/// followed by a verdict with `summary`.
+fn conclude(
     json: bool,
-    text: impl FnOnce(&T) -> String,
-) -> Result<(), String> {
-    if !json {
-        return say(&text(answer));
+    report: &impl Serialize,
+    text: &str,
+    passed: bool,
+    summary: &str,
+) -> Result<u8, String> {
+    if json {
+        print_json(report)?;
+        return Ok(success_if(passed));
     }
-    let json = serde_json::to_string_pretty(answer).map_err(|error| error.to_string())?;
-    say(&(json + "\n"))
+    print(text)?;
+    verdict(passed, summary)
+}
+
+/// Returns the last line of an experiment's output: the command that repeats it.
+fn reproduce() -> String {
+    format!("To reproduce: {}\n", this_command())
+}
+
+fn probability(text: &str) -> Result<f64, String> {
+    let number = text.parse().ok();
+    let number = number.filter(|number| (0.0..=1.0).contains(number));
+    number.ok_or_else(|| "expected a number from 0 to 1, such as 0.01".to_owned())
 }
 
 fn numbers(ids: &[ServerId]) -> Vec<u64> {
     ids.iter().map(|id| id.0).collect()
 }
 
-fn list(items: &[impl Display], between: &str) -> String {
+fn list(items: &[impl Display], separator: &str) -> String {
     let items: Vec<String> = items.iter().map(ToString::to_string).collect();
-    items.join(between)
+    items.join(separator)
+}
+
+/// Formats a set of servers as `{1, 2, 3}`.
+fn set(servers: &[u64]) -> String {
+    format!("{{{}}}", list(servers, ", "))
+}
+
+/// Formats a count with a noun that has a regular plural.
+fn count(number: u64, noun: &str) -> String {
+    let ending = if number == 1 { "" } else { "s" };
+    format!("{number} {noun}{ending}")
 }

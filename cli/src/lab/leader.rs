@@ -1,51 +1,42 @@
-//! `raftworks lab leader`: with whom writes are the fastest.
+//! `raftworks plan leader`: estimates the commit latency for each choice of leader.
 
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::Args;
 use raftworks_labs::leader::leaders;
-use raftworks_sim::World;
-use raftworks_view::words::span;
+use raftworks_sim::{ServerId, World};
 use serde_json::{Value, json};
 
-use super::table::table;
-use crate::exit::{GOOD, say};
+use super::table::{cell, cells, table};
+use crate::exit::{SUCCESS, print, print_json};
 use crate::input;
 
-/// The cluster.
+/// Arguments of `raftworks plan leader`.
 #[derive(Args)]
 pub(crate) struct LeaderArguments {
-    /// The scenario: its servers, links and disks (see docs/scenarios.md).
+    /// Scenario file that describes the servers, links and disks
     file: PathBuf,
-    /// Print the answer as JSON.
+    /// Print the results as JSON
     #[arg(long)]
     json: bool,
 }
 
 /// Runs the command.
-pub(super) fn run(arguments: &LeaderArguments) -> Result<u8, String> {
+pub(crate) fn run(arguments: &LeaderArguments) -> Result<u8, String> {
     let scenario = input::scenario(&arguments.file)?;
     let seed = scenario.seed;
     let world = World::new(Arc::new(scenario), seed);
     let configuration = raftworks_view::settings::governing(&world);
     let all = configuration.map_or(Vec::new(), |it| leaders(&world, it));
     if arguments.json {
-        let answer = |(server, takes): &(_, u64)| {
-            let raftworks_sim::ServerId(server) = server;
-            json!({ "leader": server, "commit_us": takes })
-        };
-        let answers: Vec<Value> = all.iter().map(answer).collect();
-        say(&format!("{:#}\n", Value::from(answers)))?;
-        return Ok(GOOD);
+        let record = |&(ServerId(id), us): &(_, u64)| json!({ "leader": id, "commit_us": us });
+        print_json(&all.iter().map(record).collect::<Vec<Value>>())?;
+        return Ok(SUCCESS);
     }
-    let line = |(server, takes): &(_, u64)| vec![format!("server {server}"), span(*takes)];
-    let mut lines = vec![
-        ["leader", "a write is committed after about"]
-            .map(str::to_owned)
-            .to_vec(),
-    ];
-    lines.extend(all.iter().map(line));
-    say(&table(&lines))?;
-    Ok(GOOD)
+    let row = |(id, us): &(_, u64)| vec![format!("server {id}"), cell(*us as f64 / 1_000.0)];
+    let mut rows = vec![cells(["Leader", "Estimated commit latency (ms)"])];
+    rows.extend(all.iter().map(row));
+    print(&table(&rows))?;
+    Ok(SUCCESS)
 }

@@ -1,4 +1,4 @@
-//! `raftworks lab load`: how many requests a second a cluster bears.
+//! `raftworks load-test`: finds the highest request rate that a cluster sustains.
 
 use std::path::PathBuf;
 
@@ -7,79 +7,83 @@ use raftworks_labs::experiment::Measure;
 use raftworks_labs::search::{loaded, saturation};
 use serde_json::{Value, json};
 
-use super::runs::{RunArguments, Runs};
-use super::table::{columns, numbers, row, table};
-use crate::exit::{GOOD, say};
+use super::reproduce;
+use super::runs::{CacheArgument, Runs};
+use super::table::{cells, columns, numbers, row, table};
+use crate::exit::{SUCCESS, print, print_json};
+use crate::fuzz::seeds::{Seeds, parse_seeds};
 use crate::input;
 use crate::shell::this_command;
 
-/// What to load.
+/// Arguments of `raftworks load-test`.
 #[derive(Args)]
 pub(crate) struct LoadArguments {
-    /// The scenario (see docs/scenarios.md). Its first client asks, as often as it takes.
+    /// Scenario file; its first client, if it has one, generates the load
     file: PathBuf,
+    /// Seed range, end exclusive; each seed is one run
+    #[arg(long, value_name = "A..B", value_parser = parse_seeds, default_value = "0..10")]
+    seeds: Seeds,
     #[command(flatten)]
-    runs: RunArguments,
-    /// Print the answer as JSON.
+    cache: CacheArgument,
+    /// Print the results as JSON
     #[arg(long)]
     json: bool,
 }
 
 /// Runs the command.
-pub(super) fn run(arguments: &LoadArguments) -> Result<u8, String> {
+pub(crate) fn run(arguments: &LoadArguments) -> Result<u8, String> {
     let scenario = input::scenario(&arguments.file)?;
-    let mut runs = Runs::new(Measure::Latency, 10, &arguments.runs)?;
-    let loaded = |a_second: u64| loaded(&scenario, a_second);
-    let answered = Measure::Throughput.of_run(&loaded(100), runs.seeds.from);
-    if answered.iter().sum::<f64>() == 0.0 {
-        let file = arguments.file.display();
+    let mut runs = Runs::new(Measure::Latency, arguments.seeds, &arguments.cache)?;
+    let loaded = |rate: u64| loaded(&scenario, rate);
+    let throughput = Measure::Throughput.of_run(&loaded(100), runs.seeds.from);
+    if throughput.iter().sum::<f64>() == 0.0 {
+        let file = input::name(&arguments.file);
         return Err(format!(
-            "{file}: expected a cluster that answers its client"
+            "the cluster in {file} does not complete any requests"
         ));
     }
     let mut all = Vec::new();
-    saturation(&mut all, |a_second| {
-        let mut samples = runs.of(&[loaded(a_second)])?;
-        samples.pop().ok_or_else(|| "expected seeds".to_owned())
+    saturation(&mut all, |rate| {
+        let mut samples = runs.of(&[loaded(rate)])?;
+        samples
+            .pop()
+            .ok_or_else(|| "the seed range is empty".to_owned())
     })?;
-    let borne = all
-        .iter()
-        .rfind(|load| load.is_borne)
-        .map(|load| load.a_second);
-    let has_end = all.last().is_some_and(|load| !load.is_borne);
+    let highest = all.iter().rfind(|load| load.is_borne);
+    let highest = highest.map(|load| load.a_second);
+    let saturates = all.last().is_some_and(|load| !load.is_borne);
     if arguments.json {
         let tried = all.iter().map(|load| {
-            let mut answer = numbers(&load.latency, Some(0.5));
-            answer["requests_a_second"] = load.a_second.into();
-            answer["borne"] = load.is_borne.into();
-            answer
+            let mut record = numbers(&load.latency, Some(0.5));
+            record["requests_per_second"] = load.a_second.into();
+            record["sustained"] = load.is_borne.into();
+            record
         });
-        let tried: Vec<Value> = tried.collect();
-        let answer = json!({
-            "borne_a_second": borne, "saturates": has_end, "tried": tried, "command": this_command(),
-        });
-        say(&format!("{answer:#}\n"))?;
-        return Ok(GOOD);
+        print_json(&json!({
+            "max_requests_per_second": highest,
+            "saturates": saturates,
+            "tried": tried.collect::<Vec<Value>>(),
+            "command": this_command(),
+        }))?;
+        return Ok(SUCCESS);
     }
-    let head = ["requests a second"]
-        .into_iter()
-        .chain(columns(Measure::Latency));
-    let mut lines: Vec<Vec<String>> = vec![head.map(str::to_owned).collect()];
-    lines.extend(all.iter().map(|load| {
+    let headings = ["Load (requests/s)"].into_iter();
+    let mut rows = vec![cells(headings.chain(columns(Measure::Latency)))];
+    rows.extend(all.iter().map(|load| {
         let mut line = vec![load.a_second.to_string()];
         line.extend(row(Measure::Latency, &load.latency));
         line
     }));
-    let borne = borne.unwrap_or_default();
-    let found = if has_end {
-        format!("it bears {borne} requests a second; with more, answers take three times as long")
+    let reason = if saturates {
+        "above this, median latency more than triples"
     } else {
-        format!("it bears {borne} requests a second, and more were not tried")
+        "higher rates were not tested"
     };
-    say(&format!(
-        "{}{found}\nto repeat it: {}\n",
-        table(&lines),
-        this_command()
+    print(&format!(
+        "Latency under load\n{}Highest sustained load: {} requests/s ({reason})\n{}",
+        table(&rows),
+        highest.unwrap_or_default(),
+        reproduce()
     ))?;
-    Ok(GOOD)
+    Ok(SUCCESS)
 }

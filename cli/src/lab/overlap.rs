@@ -1,41 +1,24 @@
-//! What `raftworks lab quorum` says of quorums that need not meet.
+//! The output of `raftworks plan quorum` when two quorums do not overlap.
 
 use raftworks_labs::overlap::{Apart, Risk};
-use serde::Serialize;
+use serde_json::json;
 
-use super::{list, numbers, tell};
-use crate::exit::NOT_SO;
+use super::{conclude, numbers, set};
 
-/// The answer.
-#[derive(Serialize)]
-struct Answer {
-    /// Two quorums that share no server.
-    disjoint_quorums: [Vec<u64>; 2],
-    /// The rule of Raft against it.
-    rule: &'static str,
-    #[serde(skip)]
-    risk: Risk,
-}
-
-/// Tells who would decide without knowing of whom.
+/// Reports the two disjoint quorums and what they could cause.
 pub(super) fn run(apart: &Apart, json: bool) -> Result<u8, String> {
-    let answer = Answer {
-        disjoint_quorums: apart.quorums.each_ref().map(|ids| numbers(ids)),
-        rule: apart.risk.rule(),
-        risk: apart.risk,
-    };
-    tell(&answer, json, text)?;
-    Ok(NOT_SO)
-}
-
-fn text(answer: &Answer) -> String {
-    let [first, second] = answer.disjoint_quorums.each_ref().map(|ids| list(ids, " "));
-    let means = match answer.risk {
-        Risk::TwoLeaders => format!("{first} can elect a leader, and {second} another one"),
+    let quorums = apart.quorums.each_ref().map(|ids| numbers(ids));
+    let [first, second] = quorums.each_ref().map(|ids| set(ids));
+    let risk = match apart.risk {
+        Risk::TwoLeaders => {
+            format!("Servers {first} and {second} can each elect a leader in the same term.")
+        }
         Risk::LostWrite => {
-            format!("{first} can elect a leader that lacks what {second} committed")
+            format!("Servers {first} can elect a leader that lacks entries committed by {second}.")
         }
     };
-    let rule = answer.rule;
-    format!("unsafe: {means}\nto see it happen: raftworks run scenarios/rules/{rule}.raft\n")
+    let rule = apart.risk.rule();
+    let text = format!("{risk}\nFor an example, run: raftworks run scenarios/rules/{rule}.raft\n");
+    let report = json!({ "disjoint_quorums": quorums, "rule": rule });
+    conclude(json, &report, &text, false, "two quorums do not overlap")
 }

@@ -1,26 +1,28 @@
-//! `raftworks lab quorum --to`: from these voters to those.
+//! `raftworks plan quorum --to`: the steps of a membership change.
 
 use raftworks_labs::plan::{NoWay, Step, Warning, Way, plan};
 use raftworks_sim::{Configuration, ServerId};
 use serde::Serialize;
 
-use super::tell;
-use crate::exit::GOOD;
+use super::conclude;
+use super::table::{cells, table};
 
-/// Both ways. There is none of the first kind where it takes the agreement of both majorities.
+/// Both ways to change the membership.
 #[derive(Serialize)]
-struct Answer {
-    one_at_a_time: Option<Vec<Told>>,
-    all_at_once: Vec<Told>,
+struct Report {
+    /// `None` if single-server changes would be unsafe, because old and new quorums need not
+    /// overlap.
+    one_at_a_time: Option<Vec<PlanStep>>,
+    joint_consensus: Vec<PlanStep>,
 }
 
-/// A step.
+/// One step of a membership change.
 #[derive(Serialize)]
-struct Told {
-    /// The action, as a scenario has it. None where the step follows by itself.
+struct PlanStep {
+    /// The scenario action, or `None` if the leader takes the step automatically.
     action: Option<String>,
     voters: usize,
-    guaranteed_failures: usize,
+    fault_tolerance: usize,
     availability: f64,
     #[serde(skip_serializing_if = "Option::is_none")]
     warning: Option<&'static str>,
@@ -28,7 +30,7 @@ struct Told {
     is_joint: bool,
 }
 
-/// Prints them.
+/// Prints both plans. `down` is the probability that a server is down.
 pub(super) fn run(
     from: &Configuration,
     to: &[ServerId],
@@ -37,64 +39,56 @@ pub(super) fn run(
 ) -> Result<u8, String> {
     let steps = |way| plan(from, to, way, None, down);
     let one_at_a_time = match steps(Way::OneByOne) {
-        Ok(steps) => Some(steps.into_iter().map(told).collect()),
+        Ok(steps) => Some(steps.into_iter().map(plan_step).collect()),
         Err(NoWay::Members(raftworks_sim::ConfigurationError::Disjoint(_))) => None,
         Err(error) => return Err(format!("--to: {error}")),
     };
-    let all_at_once = steps(Way::AtOnce).map_err(|error| format!("--to: {error}"))?;
-    let answer = Answer {
+    let joint_consensus = steps(Way::AtOnce).map_err(|error| format!("--to: {error}"))?;
+    let report = Report {
         one_at_a_time,
-        all_at_once: all_at_once.into_iter().map(told).collect(),
+        joint_consensus: joint_consensus.into_iter().map(plan_step).collect(),
     };
-    tell(&answer, json, text)?;
-    Ok(GOOD)
+    let summary = "the target membership can be reached safely";
+    conclude(json, &report, &text(&report), true, summary)
 }
 
-fn told(step: Step) -> Told {
-    Told {
+fn plan_step(step: Step) -> PlanStep {
+    PlanStep {
         action: step.change.map(|change| change.to_string()),
         voters: step.voters,
-        guaranteed_failures: step.failures,
+        fault_tolerance: step.failures,
         availability: step.availability,
         warning: step.warning.map(|warning| match warning {
-            Warning::Fewer => "fewer than before",
-            Warning::Even => "no more than with one server less",
+            Warning::Fewer => "lower than before",
+            Warning::Even => "even number of voters",
         }),
         is_joint: step.is_joint,
     }
 }
 
-fn text(answer: &Answer) -> String {
-    let one = match &answer.one_at_a_time {
-        Some(steps) => lines(steps),
-        None => "  unsafe: old and new quorums need not meet\n".to_owned(),
+fn text(report: &Report) -> String {
+    let single = match &report.one_at_a_time {
+        Some(steps) => steps_table(steps),
+        None => "  Unsafe: the old and new quorums may not overlap.\n".to_owned(),
     };
-    let all = lines(&answer.all_at_once);
-    format!("one server at a time:\n{one}all at once:\n{all}")
+    let joint = steps_table(&report.joint_consensus);
+    format!("One server at a time:\n{single}With joint consensus:\n{joint}")
 }
 
-fn lines(steps: &[Told]) -> String {
+fn steps_table(steps: &[PlanStep]) -> String {
     if steps.is_empty() {
-        return "  nothing to do\n".to_owned();
+        return "  No changes are needed.\n".to_owned();
     }
-    let action = |step: &Told| {
-        step.action
-            .clone()
-            .unwrap_or_else(|| "then, by itself".to_owned())
-    };
-    let wide = steps
-        .iter()
-        .map(|step| action(step).len())
-        .max()
-        .unwrap_or(0);
-    let line = |step: &Told| {
-        let (action, failures) = (action(step), step.guaranteed_failures);
-        let more = match (step.warning, step.is_joint) {
-            (Some(warning), _) => format!(": {warning}"),
-            (None, true) => ", while both majorities decide".to_owned(),
-            (None, false) => String::new(),
-        };
-        format!("  {action:wide$}  any {failures} may fail{more}\n")
-    };
-    steps.iter().map(line).collect()
+    let mut rows = vec![cells(["  Action", "Fault tolerance", "Note"])];
+    rows.extend(steps.iter().map(|step| {
+        let action = step.action.as_deref().unwrap_or("(automatic)");
+        let joint = step.is_joint.then_some("joint configuration");
+        let note = step.warning.or(joint).unwrap_or_default();
+        vec![
+            format!("  {action}"),
+            step.fault_tolerance.to_string(),
+            note.to_owned(),
+        ]
+    }));
+    table(&rows)
 }

@@ -1,4 +1,4 @@
-//! `raftworks lab quorum`: how many servers may fail?
+//! `raftworks plan quorum`: the fault tolerance and availability of a configuration.
 
 use clap::Args;
 use raftworks_labs::overlap::{Apart, recounted, too_small};
@@ -8,49 +8,52 @@ use raftworks_view::labs::YEAR;
 use raftworks_view::words;
 use serde::Serialize;
 
-use super::{list, numbers, overlap, plan, tell};
-use crate::exit::GOOD;
+use super::{conclude, count, list, numbers, overlap, plan, probability, set};
 
-/// Which servers decide.
+/// Arguments of `raftworks plan quorum`.
 #[derive(Args)]
 pub(crate) struct QuorumArguments {
-    /// The servers that vote, such as 1,2,3 or 1..3.
-    #[arg(long, value_parser = servers)]
+    /// Voting servers, e.g. 1,2,3 or 1..3
+    #[arg(long, value_name = "SERVERS", value_parser = servers)]
     voters: Ids,
-    /// While members change: the voters before.
-    #[arg(long, value_parser = servers)]
+    /// Voters of the old configuration, during joint consensus
+    #[arg(long, value_name = "SERVERS", value_parser = servers)]
     outgoing: Option<Ids>,
-    /// Those of the voters that keep no commands, and cannot lead.
-    #[arg(long, value_parser = servers)]
+    /// Voters that store no commands and cannot become leader
+    #[arg(long, value_name = "SERVERS", value_parser = servers)]
     witnesses: Option<Ids>,
-    /// Those that are down already: how many more may fail?
-    #[arg(long, value_parser = servers)]
+    /// Servers that are already down
+    #[arg(long, value_name = "SERVERS", value_parser = servers)]
     down: Option<Ids>,
-    /// How many elect a leader, and how many commit, such as 4,2; without it, majorities.
-    #[arg(long, value_delimiter = ',', num_args = 1)]
+    /// Election and commit quorum sizes, e.g. 4,2 [default: majorities]
+    #[arg(
+        long = "quorum-sizes",
+        value_name = "ELECTION,COMMIT",
+        value_delimiter = ',',
+        num_args = 1
+    )]
     quorums: Vec<usize>,
-    /// The part of the time in which each server is down.
-    #[arg(long, value_name = "0..1", default_value_t = 0.01, value_parser = probability)]
+    /// Fraction of the time that each server is down
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.01, value_parser = probability)]
     failure_probability: f64,
-    /// Servers that are down together, such as those of a site, and for which part of the
-    /// time: 1,2:0.001. Can stand several times.
-    #[arg(long = "site", value_name = "SERVERS:0..1", value_parser = site)]
+    /// Servers that fail together and their downtime fraction, e.g. 1,2:0.001 (repeatable)
+    #[arg(long = "site", value_name = "SERVERS:FRACTION", value_parser = site)]
     sites: Vec<Site>,
-    /// Count a majority of those that are not down, and not of all: what comes of that?
+    /// Count majorities among the running servers only (shows why this is unsafe)
     #[arg(long, requires = "down")]
-    recount: bool,
-    /// How much each counts that does not count once, such as 1=3,2=2. More than half decides.
-    #[arg(long, value_name = "SERVER=COUNT", value_delimiter = ',', num_args = 1, value_parser = weight, conflicts_with_all = ["outgoing", "witnesses", "quorums", "to"])]
+    exclude_down: bool,
+    /// Vote weights, e.g. 1=3,2=2; other servers have weight 1
+    #[arg(long, value_name = "SERVER=WEIGHT", value_delimiter = ',', num_args = 1, value_parser = weight, conflicts_with_all = ["outgoing", "witnesses", "quorums", "to"])]
     weights: Vec<(ServerId, u32)>,
-    /// How to get to these voters, step by step, and how many may fail on the way.
-    #[arg(long, value_parser = servers, conflicts_with = "sites")]
+    /// Plan a membership change to these voters
+    #[arg(long, value_name = "SERVERS", value_parser = servers, conflicts_with = "sites")]
     to: Option<Ids>,
-    /// Print the answer as JSON.
+    /// Print the results as JSON
     #[arg(long)]
     json: bool,
 }
 
-/// Servers, as they are written.
+/// A list of servers from the command line.
 #[derive(Clone)]
 struct Ids(Vec<ServerId>);
 
@@ -71,12 +74,6 @@ fn servers(text: &str) -> Result<Ids, String> {
 #[derive(Clone)]
 struct Site(Vec<ServerId>, f64);
 
-pub(super) fn probability(text: &str) -> Result<f64, String> {
-    let number = text.parse().ok();
-    let number = number.filter(|number| (0.0..=1.0).contains(number));
-    number.ok_or_else(|| "expected a number from 0 to 1, such as 0.01".to_owned())
-}
-
 fn site(text: &str) -> Result<Site, String> {
     let expected =
         || format!("expected servers and a number from 0 to 1, such as 1,2:0.001, not {text}");
@@ -89,41 +86,39 @@ fn weight(text: &str) -> Result<(ServerId, u32), String> {
     let parts = text.split_once('=');
     let parsed =
         parts.and_then(|(id, weight)| Some((ServerId(id.parse().ok()?), weight.parse().ok()?)));
-    parsed.ok_or_else(|| "expected a server and how much it counts, such as 1=3".to_owned())
+    parsed.ok_or_else(|| "expected a server and its weight, such as 1=3".to_owned())
 }
 
-/// The answer.
+/// The analysis of a configuration whose quorums overlap.
 #[derive(Serialize)]
-struct Answer {
-    guaranteed_failures: usize,
-    lucky_failures: usize,
+struct Report {
+    fault_tolerance: usize,
+    best_case_fault_tolerance: usize,
     minimal_quorums: Vec<Vec<u64>>,
     minimal_blocking_sets: Vec<Vec<u64>>,
     availability: f64,
-    /// For which part of the time each server is said to be down.
+    /// The assumed fraction of the time that each server is down.
     #[serde(skip)]
     down: f64,
-    /// How many more may fail when those that are down already are; none when it does not
-    /// work then.
+    /// The fault tolerance that is left with `--down`; `Some(None)` if there is no quorum.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[expect(
         clippy::option_option,
-        reason = "not asked is not the same as nobody decides"
+        reason = "an absent key and null differ in the JSON"
     )]
-    more_failures: Option<Option<usize>>,
-    /// Whether the cluster goes on without each site, in their order.
+    remaining_fault_tolerance: Option<Option<usize>>,
+    /// For each `--site`, whether a quorum remains without it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    sites_may_fail: Vec<bool>,
-    /// The availability with one more voter.
+    survives_site_failure: Vec<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    with_one_more: Option<f64>,
-    /// Where some count more than others: of how many quorums each makes one.
+    availability_with_extra_voter: Option<f64>,
+    /// With `--weights`, the number of quorums in which each voter is decisive.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    decisive: Vec<usize>,
+    voting_power: Vec<usize>,
 }
 
 /// Runs the command.
-pub(super) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
+pub(crate) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
     if let Some(apart) = apart(arguments)? {
         return overlap::run(&apart, arguments.json);
     }
@@ -131,14 +126,15 @@ pub(super) fn run(arguments: &QuorumArguments) -> Result<u8, String> {
         let from = configuration(arguments)?;
         return plan::run(&from, to, arguments.failure_probability, arguments.json);
     }
-    tell(&answer(arguments)?, arguments.json, text)?;
-    Ok(GOOD)
+    let report = analyze(arguments)?;
+    let summary = "every election quorum overlaps every other quorum";
+    conclude(arguments.json, &report, &text(&report), true, summary)
 }
 
-/// Two quorums that need not meet, if that is what was asked about.
+/// Returns two disjoint quorums, if `--exclude-down` or `--quorum-sizes` allows any.
 fn apart(arguments: &QuorumArguments) -> Result<Option<Apart>, String> {
     let voters = &arguments.voters.0;
-    if arguments.recount {
+    if arguments.exclude_down {
         let down = arguments.down.as_ref().map_or(&[][..], |down| &down.0);
         let (silent, heard): (Vec<ServerId>, Vec<ServerId>) =
             voters.iter().partition(|id| down.contains(id));
@@ -147,16 +143,16 @@ fn apart(arguments: &QuorumArguments) -> Result<Option<Apart>, String> {
     Ok(sizes(arguments)?.and_then(|sizes| too_small(voters, sizes)))
 }
 
-/// How many elect and commit, where that was said.
+/// Returns the election and commit quorum sizes, if they were given.
 fn sizes(arguments: &QuorumArguments) -> Result<Option<Sizes>, String> {
     match arguments.quorums[..] {
         [] => Ok(None),
         [election, commit] => Ok(Some(Sizes { election, commit })),
-        _ => Err("--quorums: expected how many elect and how many commit, such as 4,2".to_owned()),
+        _ => Err("--quorum-sizes: expected two sizes, such as 4,2".to_owned()),
     }
 }
 
-fn answer(arguments: &QuorumArguments) -> Result<Answer, String> {
+fn analyze(arguments: &QuorumArguments) -> Result<Report, String> {
     let configuration = configuration(arguments)?;
     let quorums = if arguments.weights.is_empty() {
         Quorums::of(&configuration)
@@ -169,25 +165,25 @@ fn answer(arguments: &QuorumArguments) -> Result<Answer, String> {
     let named = of_sites.map(|id| ("--site", id));
     let mut named = named.chain(down.unwrap_or_default().iter().map(|id| ("--down", id)));
     if let Some((option, id)) = named.find(|(_, id)| !quorums.voters().contains(id)) {
-        return Err(format!("{option}: server {id} is no voter"));
+        return Err(format!("{option}: server {id} is not a voter"));
     }
     let sites = arguments.sites.iter().map(|site| (site.0.clone(), site.1));
     let sites: Vec<(Vec<ServerId>, f64)> = sites.collect();
     let numbers = |sets: Vec<Vec<ServerId>>| sets.iter().map(|set| numbers(set)).collect();
-    Ok(Answer {
-        guaranteed_failures: quorums.guaranteed_failures(),
-        lucky_failures: quorums.lucky_failures(),
+    Ok(Report {
+        fault_tolerance: quorums.guaranteed_failures(),
+        best_case_fault_tolerance: quorums.lucky_failures(),
         minimal_quorums: numbers(quorums.minimal_quorums()),
         minimal_blocking_sets: numbers(quorums.minimal_blocking_sets()),
         availability: quorums.availability(|_| arguments.failure_probability, &sites),
         down: arguments.failure_probability,
-        more_failures: down.map(|down| quorums.more_failures(down)),
-        sites_may_fail: sites
+        remaining_fault_tolerance: down.map(|down| quorums.more_failures(down)),
+        survives_site_failure: sites
             .iter()
             .map(|(site, _)| quorums.more_failures(site).is_some())
             .collect(),
-        with_one_more: with_one_more(arguments, &sites),
-        decisive: if arguments.weights.is_empty() {
+        availability_with_extra_voter: with_one_more(arguments, &sites),
+        voting_power: if arguments.weights.is_empty() {
             Vec::new()
         } else {
             quorums.decisive()
@@ -195,7 +191,7 @@ fn answer(arguments: &QuorumArguments) -> Result<Answer, String> {
     })
 }
 
-/// The availability with one more voter, where the others are plain ones.
+/// Returns the availability with one more voter, for plain majority configurations only.
 fn with_one_more(arguments: &QuorumArguments, sites: &[(Vec<ServerId>, f64)]) -> Option<f64> {
     let is_plain = arguments.outgoing.is_none()
         && arguments.witnesses.is_none()
@@ -209,16 +205,16 @@ fn with_one_more(arguments: &QuorumArguments, sites: &[(Vec<ServerId>, f64)]) ->
     Some(quorums.availability(|_| arguments.failure_probability, sites))
 }
 
-/// How much each voter counts.
+/// Returns every voter's weight.
 fn weights(arguments: &QuorumArguments) -> Result<Vec<(ServerId, u32)>, String> {
     let mut all: Vec<(ServerId, u32)> = arguments.voters.0.iter().map(|id| (*id, 1)).collect();
     for (id, weight) in &arguments.weights {
         let one = all.iter_mut().find(|(other, _)| other == id);
-        let one = one.ok_or_else(|| format!("--weights: server {id} is no voter"))?;
+        let one = one.ok_or_else(|| format!("--weights: server {id} is not a voter"))?;
         one.1 = *weight;
     }
     if all.iter().all(|(_, weight)| *weight == 0) {
-        return Err("--weights: expected somebody who counts".to_owned());
+        return Err("--weights: at least one weight must be positive".to_owned());
     }
     Ok(all)
 }
@@ -234,7 +230,9 @@ fn configuration(arguments: &QuorumArguments) -> Result<Configuration, String> {
             .map_err(wrong("--witnesses"))?;
     }
     if let Some(sizes) = sizes(arguments)? {
-        members = members.with_quorums(sizes).map_err(wrong("--quorums"))?;
+        members = members
+            .with_quorums(sizes)
+            .map_err(wrong("--quorum-sizes"))?;
     }
     let Some(Ids(outgoing)) = arguments.outgoing.clone() else {
         return Ok(members.into());
@@ -243,46 +241,57 @@ fn configuration(arguments: &QuorumArguments) -> Result<Configuration, String> {
     Ok(Configuration::joint(outgoing, members, Leave::Automatic))
 }
 
-fn text(answer: &Answer) -> String {
-    let sets = |sets: &[Vec<u64>]| {
-        let set = |set: &Vec<u64>| list(set, " ");
-        list(&sets.iter().map(set).collect::<Vec<_>>(), ", ")
-    };
-    let outage = |availability: f64| words::length((1.0 - availability) * YEAR);
-    let now = match answer.more_failures {
-        None => String::new(),
-        Some(None) => "with those that are down, nobody decides\n".to_owned(),
-        Some(Some(more)) => format!("with those that are down, any {more} more may fail\n"),
-    };
-    let lost = answer.sites_may_fail.iter().filter(|may_fail| !**may_fail);
-    let sites = match (answer.sites_may_fail.len(), lost.count()) {
-        (0, _) => String::new(),
-        (_, 0) => "any one of the sites may fail\n".to_owned(),
-        (all, lost) => format!("{lost} of the {all} sites must not fail\n"),
-    };
-    let one_more = answer.with_one_more.map_or(String::new(), |availability| {
-        format!("; with one more server, for {}", outage(availability))
-    });
-    let decisive = match &answer.decisive[..] {
-        [] => String::new(),
-        all => format!(
-            "decisive in so many quorums, in this order: {}\n",
-            list(all, " ")
-        ),
-    };
-    format!(
-        "any {} may fail, and at best {}\n\
-         {now}{sites}\
-         out of service for {} a year if each server is down for {} % of it, {:.4} % available{one_more}\n\
-         smallest quorums: {}\n\
-         smallest sets without which nobody decides: {}\n\
-         {decisive}",
-        answer.guaranteed_failures,
-        answer.lucky_failures,
-        outage(answer.availability),
-        answer.down * 100.0,
-        answer.availability * 100.0,
-        sets(&answer.minimal_quorums),
-        sets(&answer.minimal_blocking_sets),
-    )
+fn text(report: &Report) -> String {
+    let sets = |sets: &[Vec<u64>]| list(&sets.iter().map(|it| set(it)).collect::<Vec<_>>(), " ");
+    let downtime = |availability: f64| words::length((1.0 - availability) * YEAR);
+    let mut lines = vec![format!(
+        "Fault tolerance: {} (best case: {})",
+        count(report.fault_tolerance as u64, "server"),
+        report.best_case_fault_tolerance
+    )];
+    lines.extend(
+        report
+            .remaining_fault_tolerance
+            .map(|remaining| match remaining {
+                Some(more) => format!(
+                    "Remaining fault tolerance: {}",
+                    count(more as u64, "server")
+                ),
+                None => "Remaining fault tolerance: none, the quorum is already lost".to_owned(),
+            }),
+    );
+    let sites = &report.survives_site_failure;
+    if !sites.is_empty() {
+        let critical = sites.iter().filter(|survives| !**survives).count();
+        lines.push(format!(
+            "Sites that are a single point of failure: {critical} of {}",
+            sites.len()
+        ));
+    }
+    lines.push(format!(
+        "Availability: {:.4}% if each server is down {}% of the time",
+        report.availability * 100.0,
+        // Rounded, because 0.07 * 100.0 is 7.000000000000001.
+        (report.down * 1e12).round() / 1e10
+    ));
+    let larger = report.availability_with_extra_voter;
+    let larger = larger.map(|it| format!(" ({} with one more voter)", downtime(it)));
+    lines.push(format!(
+        "Downtime per year: {}{}",
+        downtime(report.availability),
+        larger.unwrap_or_default()
+    ));
+    lines.push(format!(
+        "Minimal quorums: {}",
+        sets(&report.minimal_quorums)
+    ));
+    lines.push(format!(
+        "Minimal blocking sets: {}",
+        sets(&report.minimal_blocking_sets)
+    ));
+    if !report.voting_power.is_empty() {
+        let power = list(&report.voting_power, ", ");
+        lines.push(format!("Voting power by server (Banzhaf score): {power}"));
+    }
+    lines.join("\n") + "\n"
 }

@@ -1,5 +1,5 @@
-//! The runs of an experiment, on all cores. What is known already is not run again, so that
-//! machines can share the work, and a search can come back to what it tried.
+//! Runs an experiment on all CPU cores. Results are cached by scenario and seed, so that a search
+//! can revisit a setting and several machines can share the work.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -15,32 +15,29 @@ use raftworks_sim::Scenario;
 use raftworks_sim::trace::engine;
 use serde_json::{Value, json};
 
-use crate::explore::seeds::{Seeds, parse_seeds};
-use crate::explore::{bar, cores};
+use crate::diagnostic::with_help;
+use crate::fuzz::seeds::Seeds;
+use crate::fuzz::{bar, cores};
 use crate::input::fingerprint;
 use crate::lines::{LineWriter, Lines};
 
-/// The most runs of one command. More of them are shared, or were a mistake.
+/// The maximum number of new runs per command. More than this is probably a typing error.
 const MOST_RUNS: u64 = 500_000;
 
-/// What is measured in each run.
+/// The `--metric` option.
 #[derive(Args)]
-pub(super) struct MeasureArgument {
-    /// What is measured.
-    #[arg(long, value_name = "WHAT", value_parser = measures(), default_value = "without-leader")]
-    pub(super) measure: Measure,
+pub(super) struct MetricArgument {
+    /// Metric to measure
+    #[arg(long, value_parser = measures(), default_value = "failover")]
+    pub(super) metric: Measure,
 }
 
-/// Which runs there are.
+/// The `--cache` option.
 #[derive(Args)]
-pub(super) struct RunArguments {
-    /// The seeds, one for each run: from the first one up to, and without, the second. Without
-    /// this, 0..1000; for `lab load`, whose runs are long, 0..10.
-    #[arg(long, value_name = "A..B", value_parser = parse_seeds)]
-    pub(super) seeds: Option<Seeds>,
-    /// Write what each run gave to this file, and do not repeat the runs that are in it.
-    #[arg(long, value_name = "FILE.jsonl")]
-    keep: Option<PathBuf>,
+pub(super) struct CacheArgument {
+    /// Save each run's result to this file, and skip runs that it already contains
+    #[arg(long, value_name = "FILE")]
+    cache: Option<PathBuf>,
 }
 
 fn measures() -> impl TypedValueParser<Value = Measure> {
@@ -49,10 +46,10 @@ fn measures() -> impl TypedValueParser<Value = Measure> {
         .map(move |name| known(name).map_or(Measure::WithoutLeader, |it| it.1))
 }
 
-/// An experiment, by its fingerprint, and a seed.
+/// An experiment's fingerprint and a seed.
 type Key = (u64, u64);
 
-/// What is known of all runs so far.
+/// The results of all runs so far.
 pub(super) struct Runs {
     measure: Measure,
     pub(super) seeds: Seeds,
@@ -61,19 +58,19 @@ pub(super) struct Runs {
 }
 
 impl Runs {
-    /// Begins with what the file knows. There are so many runs if nothing else is said.
+    /// Loads the cache file, if there is one.
     pub(super) fn new(
         measure: Measure,
-        count: u64,
-        arguments: &RunArguments,
+        seeds: Seeds,
+        arguments: &CacheArgument,
     ) -> Result<Runs, String> {
         let mut runs = Runs {
             measure,
-            seeds: arguments.seeds.unwrap_or(Seeds { from: 0, to: count }),
+            seeds,
             known: BTreeMap::new(),
             file: None,
         };
-        if let Some(path) = &arguments.keep {
+        if let Some(path) = &arguments.cache {
             if path.exists() {
                 runs.known = read(path)?;
             }
@@ -82,16 +79,16 @@ impl Runs {
         Ok(runs)
     }
 
-    /// What was measured in the runs of each scenario.
+    /// Returns one sample per scenario, running the seeds that are not cached.
     pub(super) fn of(&mut self, scenarios: &[Arc<Scenario>]) -> Result<Vec<Sample>, String> {
         let (engine, measure) = (engine(), self.measure);
         let experiment = |it: &Arc<Scenario>| fingerprint(&format!("{engine} {measure:?} {it}"));
         let experiments: Vec<u64> = scenarios.iter().map(experiment).collect();
         let all = self.seeds.count().saturating_mul(scenarios.len() as u64);
         if all.saturating_sub(self.known.len() as u64) > MOST_RUNS {
-            return Err(format!(
-                "these are {all} runs: expected at most {MOST_RUNS}. Take fewer --seeds, or let several \
-                 machines --keep some of them each"
+            return Err(with_help(
+                &format!("{all} runs exceed the limit of {MOST_RUNS}"),
+                "use fewer --seeds, or split them across several commands with --cache",
             ));
         }
         let seeds = self.seeds.from..self.seeds.to;
@@ -123,7 +120,7 @@ impl Runs {
         Ok(experiments.iter().map(sample).collect())
     }
 
-    /// What holds a cluster back, in the first of the runs.
+    /// Finds the latency or throughput bottleneck, from the first few seeds.
     pub(super) fn limit(&self, scenario: &Arc<Scenario>) -> Option<Limit> {
         if !matches!(self.measure, Measure::Latency | Measure::Throughput) {
             return None;
@@ -137,7 +134,7 @@ impl Runs {
         let Some(file) = &self.file else {
             return Ok(());
         };
-        // What never ended has no number.
+        // An infinite value is written as null.
         let line = json!({
             "experiment": format!("{experiment:016x}"), "seed": seed, "values": values,
             "check": check((experiment, seed), values),
@@ -147,7 +144,7 @@ impl Runs {
     }
 }
 
-/// Tells a line that somebody changed. Values are the same if their thousandths are.
+/// Returns the checksum of a cache line. It covers values to three decimal places.
 fn check((experiment, seed): Key, values: &[f64]) -> String {
     let line = format!("{experiment} {seed} {values:.3?}");
     format!("{:016x}", fingerprint(&line))
@@ -157,7 +154,7 @@ fn read(path: &Path) -> Result<BTreeMap<Key, Vec<f64>>, String> {
     let (mut lines, mut known) = (Lines::open(path)?, BTreeMap::new());
     while let Some(line) = lines.next_or_cut()? {
         let (key, values) = run_of(&line).ok_or_else(|| {
-            lines.error("expected a line that `raftworks lab` wrote with --keep, unchanged")
+            lines.error("invalid cache entry: the line was edited or was not written by --cache")
         })?;
         known.insert(key, values);
     }
@@ -176,7 +173,7 @@ fn run_of(line: &Value) -> Option<(Key, Vec<f64>)> {
     (line["check"].as_str()? == check(key, &values)).then_some((key, values))
 }
 
-/// Does something so many times, on all cores, and keeps the order.
+/// Maps `0..count` in parallel and returns the results in order.
 pub(super) fn each<T: Send>(count: u64, one: impl Fn(u64) -> T + Sync) -> Vec<T> {
     let next = AtomicU64::new(0);
     let work = || {
@@ -188,7 +185,6 @@ pub(super) fn each<T: Send>(count: u64, one: impl Fn(u64) -> T + Sync) -> Vec<T>
         let others: Vec<_> = (1..cores()).map(|_| scope.spawn(work)).collect();
         let mut all = work();
         for other in others {
-            // A panic in a thread is one of ours, and goes on here.
             all.extend(
                 other
                     .join()

@@ -1,12 +1,13 @@
-//! What was measured, as a table for people, as one for programs, and as JSON.
+//! Formats measurements as text tables, CSV and JSON.
 
 use raftworks_labs::experiment::Measure;
 use raftworks_labs::sample::{Change, Sample};
-use raftworks_view::charts::Unit;
+use raftworks_view::escape;
+use raftworks_view::words;
 use serde_json::{Value, json};
 
-/// The parts of a sample that are told, with their names.
-const PARTS: [(&str, f64); 5] = [
+/// The quantiles in JSON and CSV output.
+const QUANTILES: [(&str, f64); 5] = [
     ("p50", 0.5),
     ("p90", 0.9),
     ("p95", 0.95),
@@ -14,56 +15,76 @@ const PARTS: [(&str, f64); 5] = [
     ("max", 1.0),
 ];
 
-/// What stands above the columns of [`row`].
+/// Returns the headings for the cells of [`row`].
 pub(super) fn columns(measure: Measure) -> [&'static str; 4] {
     if measure.is_time() {
-        ["half", "95 % sure", "nine of ten", "99 of 100"]
+        ["p50 (ms)", "95% CI (ms)", "p90 (ms)", "p99 (ms)"]
     } else {
-        ["on average", "95 % sure", "at least", "at most"]
+        ["Mean", "95% CI", "Min", "Max"]
     }
 }
 
-/// What people want to know of a sample.
+/// Summarizes a sample as table cells.
 pub(super) fn row(measure: Measure, sample: &Sample) -> Vec<String> {
-    let (unit, middle) = (Unit::of(measure), measure.middle());
-    let (low, high) = sample.interval(middle);
-    let parts = if measure.is_time() {
+    let statistic = measure.middle();
+    let (low, high) = sample.interval(statistic);
+    let quantiles = if measure.is_time() {
         [0.9, 0.99]
     } else {
         [0.0, 1.0]
     };
-    let [one, other] = parts.map(|part| unit.say(sample.quantile(part)));
-    let sure = format!("{} to {}", unit.say(low), unit.say(high));
-    vec![unit.say(sample.value(middle)), sure, one, other]
+    let [third, fourth] = quantiles.map(|quantile| cell(sample.quantile(quantile)));
+    let interval = format!("{} to {}", cell(low), cell(high));
+    vec![cell(sample.value(statistic)), interval, third, fourth]
 }
 
-/// How much better or worse it is than something else, in words.
-pub(super) fn compared(measure: Measure, change: &Change) -> String {
+/// Formats a measurement. NaN stands for an empty sample, and infinity for a failover that did
+/// not complete.
+pub(super) fn cell(value: f64) -> String {
+    match value {
+        _ if value.is_nan() => words::NO_VALUE.to_owned(),
+        _ if value.is_infinite() => "\u{221e}".to_owned(),
+        _ if value > 0.0 && value < 1.0 => format!("{value:.3}"),
+        _ if value < 100.0 => format!("{value:.1}"),
+        _ => format!("{value:.0}"),
+    }
+}
+
+/// The heading for the cells of [`compared`].
+pub(super) const CHANGE: &str = "Change (95% CI)";
+
+/// Describes a relative change, such as `46% lower (40% to 51%)`.
+pub(super) fn compared(change: &Change) -> String {
     if change.times.is_nan() {
-        return "nothing to compare".to_owned();
+        return "not comparable".to_owned();
     }
     if !change.is_clear() {
-        return "no clear difference".to_owned();
+        return "not significant".to_owned();
     }
-    let word = match (measure.is_time(), change.times < 1.0) {
-        (true, true) => "shorter",
-        (true, false) => "longer",
-        (false, true) => "fewer",
-        (false, false) => "more",
+    let direction = if change.times < 1.0 {
+        "lower"
+    } else {
+        "higher"
     };
     let (low, high) = change.between;
     if !high.is_finite() || !change.times.is_finite() {
-        return word.to_owned();
+        return direction.to_owned();
     }
-    let percent = |times: f64| ((times - 1.0).abs() * 100.0).round();
-    let (least, most) = (
-        percent(low).min(percent(high)),
-        percent(low).max(percent(high)),
-    );
-    format!("{} % {word} ({least} to {most} %)", percent(change.times))
+    let percent = |ratio: f64| ((ratio - 1.0).abs() * 100.0).round();
+    let (low, high) = (percent(low), percent(high));
+    let (least, most) = (low.min(high), low.max(high));
+    format!(
+        "{}% {direction} ({least}% to {most}%)",
+        percent(change.times)
+    )
 }
 
-/// Lines of columns that stand below each other.
+/// Builds a table row from fixed text.
+pub(super) fn cells<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+    texts.into_iter().map(str::to_owned).collect()
+}
+
+/// Lays out rows in left-aligned columns.
 pub(super) fn table(lines: &[Vec<String>]) -> String {
     let letters = |text: &String| text.chars().count();
     let width = |column: usize| {
@@ -78,7 +99,7 @@ pub(super) fn table(lines: &[Vec<String>]) -> String {
     lines.iter().map(line).collect()
 }
 
-/// A number with thousandths at most. What lasted until the end has none.
+/// Rounds to three decimal places. A value that is not finite becomes `null`.
 pub(super) fn rounded(value: f64) -> Value {
     value
         .is_finite()
@@ -86,9 +107,10 @@ pub(super) fn rounded(value: f64) -> Value {
         .into()
 }
 
-/// What programs want to know of a sample; `middle` is what settings are compared by.
+/// Summarizes a sample as a JSON object, with a confidence interval for the median if `middle`
+/// is set and for the mean otherwise.
 pub(super) fn numbers(sample: &Sample, middle: Option<f64>) -> Value {
-    let parts = PARTS.map(|(name, part)| (name.to_owned(), rounded(sample.quantile(part))));
+    let parts = QUANTILES.map(|(name, part)| (name.to_owned(), rounded(sample.quantile(part))));
     let mut all = Value::Object(parts.into_iter().collect());
     let name = middle.map_or("mean", |_| "p50");
     let (low, high) = sample.interval(middle);
@@ -98,35 +120,35 @@ pub(super) fn numbers(sample: &Sample, middle: Option<f64>) -> Value {
     all
 }
 
-/// The same with how it compares with something else.
-pub(super) fn add_change(answer: &mut Value, change: Option<&Change>) {
+/// Adds the ratio to the baseline, and its confidence interval, to a JSON object.
+pub(super) fn add_change(record: &mut Value, change: Option<&Change>) {
     let (low, high) = change.map_or((f64::NAN, f64::NAN), |it| it.between);
     let times = change.map_or(f64::NAN, |it| it.times);
     let both =
-        json!({ "times": rounded(times), "times_low": rounded(low), "times_high": rounded(high) });
-    if let (Value::Object(all), Value::Object(more)) = (answer, both) {
+        json!({ "ratio": rounded(times), "ratio_low": rounded(low), "ratio_high": rounded(high) });
+    if let (Value::Object(all), Value::Object(more)) = (record, both) {
         all.extend(more);
     }
 }
 
-/// Answers as lines of JSON.
-pub(super) fn lines(answers: &[Value]) -> String {
-    let lines: Vec<String> = answers.iter().map(Value::to_string).collect();
+/// Formats objects as JSON Lines.
+pub(super) fn lines(records: &[Value]) -> String {
+    let lines: Vec<String> = records.iter().map(Value::to_string).collect();
     lines.join("\n") + "\n"
 }
 
-/// Answers as comma-separated values, the names of the columns first.
-pub(super) fn csv(answers: &[Value]) -> String {
-    let fields = |answer: &Value| {
-        let fields = answer.as_object().into_iter().flatten();
+/// Formats the scalar fields of objects as CSV with a header row.
+pub(super) fn csv(records: &[Value]) -> String {
+    let fields = |record: &Value| {
+        let fields = record.as_object().into_iter().flatten();
         let plain = fields.filter(|(_, value)| !value.is_array() && !value.is_object());
         plain
             .map(|(name, value)| {
                 (
-                    quoted(name),
+                    escape::csv(name).into_owned(),
                     match value {
                         Value::Null => String::new(),
-                        Value::String(text) => quoted(text),
+                        Value::String(text) => escape::csv(text).into_owned(),
                         number => number.to_string(),
                     },
                 )
@@ -134,20 +156,12 @@ pub(super) fn csv(answers: &[Value]) -> String {
             .unzip()
     };
     let mut text = String::new();
-    for (place, answer) in answers.iter().enumerate() {
-        let (names, values): (Vec<String>, Vec<String>) = fields(answer);
+    for (place, record) in records.iter().enumerate() {
+        let (names, values): (Vec<String>, Vec<String>) = fields(record);
         if place == 0 {
             text += &(names.join(",") + "\n");
         }
         text += &(values.join(",") + "\n");
     }
     text
-}
-
-fn quoted(text: &str) -> String {
-    if text.contains([',', '"', '\n', ';']) {
-        format!("\"{}\"", text.replace('"', "\"\""))
-    } else {
-        text.to_owned()
-    }
 }

@@ -1,4 +1,4 @@
-//! `raftworks lab threats`: who can harm a cluster, and what protects it?
+//! `raftworks attack`: runs each attack against each level of message protection.
 
 use std::fmt::Write as _;
 use std::fs::File;
@@ -16,92 +16,98 @@ use raftworks_view::threats::{
 use raftworks_view::words;
 use serde_json::{Value, json};
 
-use crate::exit::{GOOD, NOT_SO, complain, say};
+use super::count;
+use super::table::{cell, cells, table};
+use crate::diagnostic::with_help;
+use crate::exit::{SUCCESS, print, print_data, verdict, warning};
 use crate::{input, moment};
 
-/// More than any evidence has.
+/// The size limit for an evidence file.
 const MOST_BYTES: u64 = 1 << 20;
 
-/// What to try.
+/// Arguments of `raftworks attack`.
 #[derive(Args)]
 pub(crate) struct ThreatsArguments {
-    /// The attack; without it, all of them.
+    /// Attack to run [default: all]
     #[arg(value_parser = PossibleValuesParser::new(THREATS.iter().map(|it| it.name())))]
     attack: Option<String>,
-    /// How messages are protected; without it, in all ways.
-    #[arg(long, value_name = "HOW", value_parser = input::protection())]
+    /// Report only this level of message protection
+    #[arg(long, value_name = "LEVEL", value_parser = input::protection())]
     protection: Option<Protection>,
-    /// Another seed than the scenario's.
+    /// Override the scenario's seed
     #[arg(long)]
     seed: Option<u64>,
-    /// Print a line of JSON for each attack and protection.
-    #[arg(long, conflicts_with_all = ["print", "evidence"])]
+    /// Print the results as JSON, one line per attack and protection level
+    #[arg(long, conflicts_with_all = ["print_scenario", "evidence"])]
     json: bool,
-    /// Print the scenario of the attack, to run, share or change it.
+    /// Print the attack's scenario instead of running it
     #[arg(long, requires = "attack", conflicts_with = "evidence")]
-    print: bool,
-    /// An attack of your own (see docs/threats.md), in the place of those that are known.
+    print_scenario: bool,
+    /// Run a custom attack from a scenario file
     #[arg(long, value_name = "FILE", conflicts_with = "attack")]
     scenario: Option<PathBuf>,
-    /// Attack the cluster of this scenario, with its servers and members.
+    /// Attack the cluster described in a scenario file
     #[arg(long, value_name = "FILE", conflicts_with = "scenario")]
     cluster: Option<PathBuf>,
-    /// When; without it, at the scenario's end.
+    /// Time at which the attack starts [default: the end of the scenario]
     #[arg(long, value_name = "TIME", requires = "cluster")]
     at: Option<String>,
-    /// Say what notices attacks, and how often it is wrong, over so many seeds of each.
-    #[arg(long, value_name = "SEEDS", conflicts_with_all = ["attack", "protection", "seed", "scenario", "cluster", "print", "evidence"],
+    /// Measure the recall and precision of intrusion alerts, with N seeds per attack
+    #[arg(long, value_name = "N", conflicts_with_all = ["attack", "protection", "seed", "scenario", "cluster", "print_scenario", "evidence"],
         value_parser = clap::value_parser!(u64).range(1..=10_000))]
-    alarms: Option<u64>,
-    /// Save the two signed messages that convict a server, for everybody to check.
+    alerts: Option<u64>,
+    /// Save two signed messages that prove a server equivocated
     #[arg(long, value_name = "FILE")]
     evidence: Option<PathBuf>,
-    /// Check evidence from this file: exit code 1 if it convicts nobody.
+    /// Verify an evidence file, and fail if it does not prove equivocation
     #[arg(long, value_name = "FILE", exclusive = true)]
-    check: Option<PathBuf>,
+    verify: Option<PathBuf>,
 }
 
-/// An attack against each protection, and what came of it.
+/// One attack's scenarios and results, indexed by protection level.
 struct Row {
-    /// None for the reader's own.
+    /// `None` for a custom attack.
     threat: Option<Threat>,
     scenarios: Vec<Arc<Scenario>>,
     trials: Vec<Trial>,
 }
 
 /// Runs the command.
-pub(super) fn run(arguments: &ThreatsArguments) -> Result<u8, String> {
-    if let Some(path) = &arguments.check {
-        return check(path);
+pub(crate) fn run(arguments: &ThreatsArguments) -> Result<u8, String> {
+    if let Some(path) = &arguments.verify {
+        return verify(path);
     }
-    if let Some(seeds) = arguments.alarms {
+    if let Some(seeds) = arguments.alerts {
         let (runs, scores) = score(seeds);
-        say(&alarms(runs, &scores, arguments.json))?;
-        return Ok(GOOD);
+        print(&alerts(runs, &scores, arguments.json))?;
+        return Ok(SUCCESS);
     }
-    let ways = PROTECTIONS.into_iter();
-    let ways = ways.filter(|way| arguments.protection.is_none_or(|wanted| wanted == *way));
-    let ways: Vec<Protection> = ways.collect();
+    let levels = PROTECTIONS.into_iter();
+    let levels = levels.filter(|level| arguments.protection.is_none_or(|wanted| wanted == *level));
+    let levels: Vec<Protection> = levels.collect();
     let cluster = cluster(arguments)?;
     let scenarios = match &cluster {
         Some((run, begins)) => on_cluster(arguments, run, *begins)?,
         None => scenarios(arguments)?,
     };
     if let [(_, scenarios)] = &scenarios[..] {
-        // Without protection, nothing is signed.
-        let [weakest, strongest] = [ways.first(), ways.last()].map(|way| {
-            let place = way.copied().unwrap_or_default() as usize;
+        // Evidence needs signatures, so it comes from the strongest level.
+        let [weakest, strongest] = [levels.first(), levels.last()].map(|level| {
+            let place = level.copied().unwrap_or_default() as usize;
             &scenarios[place]
         });
         if let Some(path) = &arguments.evidence {
             return evidence(strongest, path);
         }
-        if arguments.print {
-            say(&weakest.to_string())?;
-            return Ok(GOOD);
+        if arguments.print_scenario {
+            print_data(&weakest.to_string())?;
+            return Ok(SUCCESS);
         }
     } else if arguments.evidence.is_some() {
-        return Err("expected an attack, or --scenario FILE: evidence is about one".to_owned());
+        return Err(with_help(
+            "--evidence needs a single attack",
+            "name an attack, or use --scenario FILE",
+        ));
     }
     let begins = cluster.map_or(Time(0), |(_, begins)| begins);
     let try_out = |it: &Arc<Scenario>| try_out_from(it, it.seed, begins);
@@ -113,23 +119,23 @@ pub(super) fn run(arguments: &ThreatsArguments) -> Result<u8, String> {
     let rows: Vec<Row> = rows.collect();
     if arguments.json {
         for row in &rows {
-            for way in &ways {
-                say(&format!("{}\n", as_json(row, *way)))?;
+            for level in &levels {
+                print(&format!("{}\n", as_json(row, *level)))?;
             }
         }
-        return Ok(GOOD);
+        return Ok(SUCCESS);
     }
     match &rows[..] {
-        [row] => say(&one(row, &ways))?,
-        _ => say(&table(&rows, &ways))?,
+        [row] => print(&details(row, &levels))?,
+        _ => print(&matrix(&rows, &levels))?,
     }
-    Ok(GOOD)
+    Ok(SUCCESS)
 }
 
-/// An attack, if it is a known one, against all protections.
+/// An attack (`None` if it is custom) and its scenario for each protection level.
 type Protected = (Option<Threat>, Vec<Arc<Scenario>>);
 
-/// The cluster that is to be attacked, if it is somebody's own, and when.
+/// Runs the `--cluster` scenario, if there is one, up to the start of the attack.
 fn cluster(arguments: &ThreatsArguments) -> Result<Option<(Run, Time)>, String> {
     let Some(path) = &arguments.cluster else {
         return Ok(None);
@@ -145,8 +151,8 @@ fn cluster(arguments: &ThreatsArguments) -> Result<Option<(Run, Time)>, String> 
     Ok(Some((run, begins)))
 }
 
-/// The attacks that were asked for, on this cluster. Of several, those are left out that need
-/// another one.
+/// Adapts the selected attacks to a cluster. When all attacks are selected, those that do not
+/// apply are skipped with a warning.
 fn on_cluster(
     arguments: &ThreatsArguments,
     run: &Run,
@@ -154,11 +160,11 @@ fn on_cluster(
 ) -> Result<Vec<Protected>, String> {
     let mut all = Vec::new();
     for threat in wanted(arguments) {
-        let protected = PROTECTIONS.map(|way| threat.here(run, begins, way).map(Arc::new));
+        let protected = PROTECTIONS.map(|level| threat.here(run, begins, level).map(Arc::new));
         match protected.into_iter().collect() {
             Ok(protected) => all.push((Some(threat), protected)),
             Err(it) if arguments.attack.is_some() => return Err(missing(it)),
-            Err(it) => complain(&format!("{}: {}", threat.name(), missing(it))),
+            Err(it) => warning(&format!("skipping {}: {}", threat.name(), missing(it))),
         }
     }
     Ok(all)
@@ -170,11 +176,11 @@ fn wanted(arguments: &ThreatsArguments) -> impl Iterator<Item = Threat> {
     all.filter(move |threat| named.is_none_or(|name| name == threat.name()))
 }
 
-/// The attacks that were asked for, each against all protections.
+/// Returns the scenarios of the selected attacks.
 fn scenarios(arguments: &ThreatsArguments) -> Result<Vec<Protected>, String> {
     let against_all = |mut scenario: Scenario| {
         scenario.seed = arguments.seed.unwrap_or(scenario.seed);
-        let protected = PROTECTIONS.map(|way| protect(&scenario, way));
+        let protected = PROTECTIONS.map(|level| protect(&scenario, level));
         protected.to_vec()
     };
     if let Some(path) = &arguments.scenario {
@@ -188,158 +194,155 @@ fn scenarios(arguments: &ThreatsArguments) -> Result<Vec<Protected>, String> {
     each.collect()
 }
 
-/// All attacks against all protections.
-fn table(rows: &[Row], ways: &[Protection]) -> String {
+/// Formats the outcome of every attack at every protection level.
+fn matrix(rows: &[Row], levels: &[Protection]) -> String {
     let words = words::threats();
-    let line = |name: &str, cells: Vec<&str>| {
-        let cells = cells.into_iter().map(|cell| format!("{cell:<11}"));
-        let cells: Vec<String> = cells.collect();
-        let line = format!("{name:<36}{}", cells.concat());
-        line.trim_end().to_owned()
-    };
-    let heads = ways.iter().map(|way| words.protections.of(*way));
-    let mut lines = vec![line("", heads.collect())];
-    let mut last = None;
+    let mut lines = Vec::new();
+    let mut previous = None;
     for row in rows {
         let Some(threat) = row.threat else { continue };
         let attacker = threat.attacker();
-        if last.replace(attacker) != Some(attacker) {
-            let who = match attacker {
+        if previous != Some(attacker) {
+            let name = match attacker {
                 Attacker::Stranger => words.stranger,
                 Attacker::Insider => words.insider,
             };
-            lines.push(format!("\n{who}"));
+            let headings = levels.iter().map(|level| words.protections.of(*level));
+            lines.extend(previous.map(|_| Vec::new()));
+            lines.push(cells([name].into_iter().chain(headings)));
+            previous = Some(attacker);
         }
-        let outcome = |way: &Protection| words.outcomes.of(row.trials[*way as usize].outcome);
-        let name = format!("  {}", words.names.of(threat));
-        lines.push(line(&name, ways.iter().map(outcome).collect()));
+        let outcome = |level: &Protection| words.outcomes.of(row.trials[*level as usize].outcome);
+        let name = format!("  {}", threat.name());
+        lines.push(cells(
+            [name.as_str()]
+                .into_iter()
+                .chain(levels.iter().map(outcome)),
+        ));
     }
-    lines.join("\n") + "\n\n" + words.lesson + "\n"
+    format!("{}\n{}\n", table(&lines), words.lesson)
 }
 
-/// One attack, and why it ends as it does.
-fn one(row: &Row, ways: &[Protection]) -> String {
+/// Formats one attack, with the reason for its outcome at each protection level.
+fn details(row: &Row, levels: &[Protection]) -> String {
     let words = words::threats();
     let mut out = String::new();
-    for (place, way) in ways.iter().enumerate() {
-        let trial = &row.trials[*way as usize];
+    let scenario = &row.scenarios[0];
+    let texts = [&scenario.title, &scenario.about].into_iter();
+    for text in texts.filter(|text| !text.is_empty()) {
+        let _ = writeln!(out, "{text}");
+    }
+    let mut lines = vec![cells(["Protection", "Outcome", "Reason"])];
+    for level in levels {
+        let trial = &row.trials[*level as usize];
         let view = row
             .threat
-            .and_then(|threat| view(threat, *way, &row.trials));
-        if place == 0 {
-            let scenario = &row.scenarios[0];
-            let texts = [&scenario.title, &scenario.about].into_iter();
-            for text in texts.filter(|text| !text.is_empty()) {
-                let _ = writeln!(out, "{text}");
-            }
-            out.push('\n');
-        }
-        let why = match (&view, trial.violated) {
+            .and_then(|threat| view(threat, *level, &row.trials));
+        let reason = match (&view, trial.violated) {
             (Some(view), _) => view.why.to_owned(),
-            (None, Some(property)) => format!("violates {}", property.name()),
+            (None, Some(property)) => format!("{} is violated.", property.name()),
             (None, None) => match trial.refused.iter().sum::<u64>() {
                 0 => String::new(),
-                refused => format!("{refused} messages refused"),
+                rejected => format!("{} rejected.", count(rejected, "message")),
             },
         };
-        let (way, outcome) = (words.protections.of(*way), words.outcomes.of(trial.outcome));
-        let line = format!("{way:<11}{outcome:<11}{why}");
-        let _ = writeln!(out, "{}", line.trim_end());
+        let (level, outcome) = (
+            words.protections.of(*level),
+            words.outcomes.of(trial.outcome),
+        );
+        lines.push(cells([level, outcome, reason.as_str()]));
     }
-    out
+    format!("{out}\n{}", table(&lines))
 }
 
 fn as_json(row: &Row, protection: Protection) -> Value {
     let trial = &row.trials[protection as usize];
-    let [forged, repeated, too_old, too_many] = trial.refused;
-    let convicted = trial.proofs.iter().map(|proof| proof.culprit.0);
+    let [forged, replayed, expired, rate_limited] = trial.refused;
+    let equivocators = trial.proofs.iter().map(|proof| proof.culprit.0);
     json!({
         "attack": row.threat.map(Threat::name),
         "protection": protection.name(),
         "outcome": trial.outcome.name(),
         "expected": row.threat.map(|threat| threat.expected()[protection as usize].name()),
         "violated": trial.violated.map(Property::key),
-        "refused": { "forged": forged, "repeated": repeated, "too_old": too_old, "too_many": too_many },
+        "rejected": { "forged": forged, "replayed": replayed, "expired": expired, "rate_limited": rate_limited },
         "commands_read": trial.commands_read,
-        "convicted": convicted.collect::<Vec<_>>(),
+        "equivocators": equivocators.collect::<Vec<_>>(),
         "digest": trial.digest.to_string(),
     })
 }
 
-/// How many attacks each alarm notices, and how many of its alarms are about one.
-fn alarms(runs: u64, scores: &[Score], as_json: bool) -> String {
+/// Formats the recall and precision of each alert.
+fn alerts(runs: u64, scores: &[Score], as_json: bool) -> String {
     if as_json {
         let lines = scores.iter().map(|score| {
             let line = json!({
-                "alarm": score.alarm.name(),
+                "alert": score.alarm.name(),
                 "runs": runs,
-                "noticed": score.noticed,
-                "false_alarms": score.false_alarms,
-                "median_us": score.median_us,
+                "true_positives": score.noticed,
+                "false_positives": score.false_alarms,
+                "median_delay_us": score.median_us,
             });
             format!("{line}\n")
         });
         return lines.collect();
     }
     let words = words::threats();
-    let line = |[alarm, notices, right, after]: [&str; 4]| {
-        let line = format!("{alarm:<32}{notices:<11}{right:<11}{after}");
-        format!("{}\n", line.trim_end())
-    };
     let percent = |part: u64, whole: u64| match whole {
-        0 => String::new(),
-        _ => format!("{} %", (100 * part + whole / 2) / whole),
+        0 => words::NO_VALUE.to_owned(),
+        _ => format!("{}%", (100 * part + whole / 2) / whole),
     };
-    let mut out = format!(
-        "{}\n\n{}",
-        words.alarmed.with([&runs]),
-        line([words.alarm, words.recall, words.precision, words.delay])
-    );
-    for score in scores {
-        let (noticed, all) = (score.noticed, score.noticed + score.false_alarms);
-        let after = score.median_us.map(words::span).unwrap_or_default();
-        let name = words.alarms.of(score.alarm);
-        out += &line([
-            name,
-            &percent(noticed, runs),
-            &percent(noticed, all),
-            &after,
-        ]);
-    }
-    out
+    let delay = format!("{} (ms)", words.delay);
+    let mut rows = vec![cells([
+        words.alarm,
+        words.recall,
+        words.precision,
+        delay.as_str(),
+    ])];
+    rows.extend(scores.iter().map(|score| {
+        vec![
+            words.alarms.of(score.alarm).to_owned(),
+            percent(score.noticed, runs),
+            percent(score.noticed, score.noticed + score.false_alarms),
+            cell(score.median_us.map_or(f64::NAN, |us| us as f64 / 1_000.0)),
+        ]
+    }));
+    format!("{}\n\n{}", words.alarmed.with([&runs]), table(&rows))
 }
 
 fn evidence(scenario: &Arc<Scenario>, path: &Path) -> Result<u8, String> {
     let (world, wire) = follow(scenario, scenario.seed);
     let proof = world.proofs().first();
     let Some(evidence) = proof.and_then(|proof| wire.evidence(proof)) else {
-        return Err("nobody signed two messages that contradict each other".to_owned());
+        return Err("no evidence to save: no server signed two conflicting messages".to_owned());
     };
-    let shown = path.display();
-    std::fs::write(path, evidence.to_json()).map_err(|error| format!("{shown}: {error}"))?;
-    say(&format!("{shown} convicts server {}\n", evidence.server))?;
-    Ok(GOOD)
+    let written = std::fs::write(path, evidence.to_json());
+    written.map_err(|error| input::cannot("write", path, &error))?;
+    let (server, file) = (evidence.server, path.display());
+    print(&format!(
+        "Saved evidence against server {server} to {file}\n"
+    ))?;
+    Ok(SUCCESS)
 }
 
-fn check(path: &Path) -> Result<u8, String> {
-    let shown = path.display();
+fn verify(path: &Path) -> Result<u8, String> {
     let mut text = String::new();
     let read = File::open(path).and_then(|file| file.take(MOST_BYTES).read_to_string(&mut text));
-    read.map_err(|error| format!("{shown}: {error}"))?;
-    let evidence: Evidence =
-        serde_json::from_str(&text).map_err(|error| format!("{shown}: {error}"))?;
+    read.map_err(|error| input::cannot("read", path, &error))?;
+    let evidence: Evidence = serde_json::from_str(&text)
+        .map_err(|error| format!("{} is not an evidence file: {error}", path.display()))?;
     match evidence.check() {
-        Ok([first, second]) => {
-            let (server, key) = (evidence.server, evidence.public_key);
-            let [first, second] = [claim(&first), claim(&second)];
-            say(&format!(
-                "The owner of the key {key} (server {server}, it says) signed both:\n  {first}\n  {second}\n"
+        Ok(claims) => {
+            let (server, key) = (evidence.server, &evidence.public_key);
+            let [first, second] = claims.each_ref().map(claim);
+            print(&format!(
+                "Public key: {key}\nSigned as server {server}:\n  {first}\n  {second}\n"
             ))?;
-            Ok(GOOD)
+            verdict(
+                true,
+                "the owner of this key signed two conflicting messages",
+            )
         }
-        Err(error) => {
-            say(&format!("{shown} convicts nobody: {error}\n"))?;
-            Ok(NOT_SO)
-        }
+        Err(error) => verdict(false, &format!("the evidence is invalid: {error}")),
     }
 }

@@ -1,4 +1,4 @@
-//! `raftworks lab timeouts`: which election timeouts suit a network and its disks.
+//! `raftworks plan timeouts`: recommends or evaluates election timeouts for a network.
 
 use clap::Args;
 use raftworks_labs::timeouts::{Conditions, DISKS, HEARTBEATS, ROUND_TRIPS, SERVERS};
@@ -6,49 +6,51 @@ use raftworks_sim::Time;
 use raftworks_sim::scenario::{Us, parse_time};
 use serde_json::json;
 
-use crate::exit::{GOOD, say};
+use super::reproduce;
+use super::table::cell;
+use crate::exit::{SUCCESS, print};
 use crate::run::parse_until;
 use crate::shell::this_command;
 
-/// The network and the disks.
+/// Arguments of `raftworks plan timeouts`.
 #[derive(Args)]
 pub(crate) struct TimeoutArguments {
-    /// How long a message and its answer take on average, such as 12ms.
+    /// Mean round-trip time between servers, e.g. 12ms
     #[arg(long, value_name = "TIME", value_parser = parse_until)]
     round_trip: Time,
-    /// The same for the slowest of a hundred; without it, four times the average.
+    /// 99th percentile of the round-trip time [default: 4 times the mean]
     #[arg(long, value_name = "TIME", value_parser = parse_until)]
-    slow_round_trip: Option<Time>,
-    /// How long a write to disk takes, with its fsync; half of them are quicker.
+    round_trip_p99: Option<Time>,
+    /// Median latency of a disk write, including fsync
     #[arg(long, value_name = "TIME", value_parser = parse_until, default_value = "2ms")]
     disk: Time,
-    /// How often a leader says that it is there.
+    /// Heartbeat interval
     #[arg(long, value_name = "TIME", value_parser = parse_until, default_value = "50ms")]
     heartbeat: Time,
-    /// Which part of all messages is lost.
-    #[arg(long, value_name = "0..1", default_value_t = 0.001, value_parser = super::probability)]
+    /// Fraction of messages that are lost
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.001, value_parser = super::probability)]
     loss: f64,
-    /// Judge these timeouts, such as 150ms..300ms, and look for no better ones.
-    #[arg(long, value_name = "FROM..TO", value_parser = timeouts)]
+    /// Evaluate this range instead of recommending one, e.g. 150ms..300ms
+    #[arg(long, value_name = "MIN..MAX", value_parser = timeouts)]
     election_timeout: Option<(u64, u64)>,
-    /// How many servers there are.
-    #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u64).range(SERVERS))]
+    /// Cluster size, used to estimate spurious elections
+    #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u64).range(SERVERS))]
     servers: u64,
-    /// Print the answer as JSON.
+    /// Print the results as JSON
     #[arg(long)]
     json: bool,
 }
 
-/// Reads from when to when followers lose their patience, in microseconds.
+/// Parses an election timeout range into microseconds.
 fn timeouts(text: &str) -> Result<(u64, u64), String> {
     let ends = text.split_once("..");
     let ends = ends.and_then(|(from, to)| Some((parse_time(from)?.0, parse_time(to)?.0)));
     ends.filter(|(from, to)| 0 < *from && from <= to)
-        .ok_or_else(|| "expected two times, such as 150ms..300ms".to_owned())
+        .ok_or_else(|| "expected a range of durations, such as 150ms..300ms".to_owned())
 }
 
 /// Runs the command.
-pub(super) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
+pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
     let round_trip = arguments.round_trip.0;
     for (name, Time(us), bounds) in [
         ("round-trip", arguments.round_trip, ROUND_TRIPS),
@@ -57,12 +59,14 @@ pub(super) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
     ] {
         if !bounds.contains(&us) {
             let (least, most) = (Us(*bounds.start()), Us(*bounds.end()));
-            return Err(format!("--{name}: expected a time from {least} to {most}"));
+            return Err(format!(
+                "--{name}: expected a duration from {least} to {most}"
+            ));
         }
     }
-    let slow = arguments.slow_round_trip.map_or(4 * round_trip, |it| it.0);
+    let slow = arguments.round_trip_p99.map_or(4 * round_trip, |it| it.0);
     if slow < round_trip {
-        return Err("--slow-round-trip: expected more than --round-trip".to_owned());
+        return Err("--round-trip-p99 must not be less than --round-trip".to_owned());
     }
     let conditions = Conditions {
         round_trip,
@@ -74,39 +78,42 @@ pub(super) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
     };
     let advice = match arguments.election_timeout {
         Some((from, _)) if from <= conditions.heartbeat => {
-            return Err("--election-timeout: expected more than --heartbeat".to_owned());
+            return Err("--election-timeout must be longer than --heartbeat".to_owned());
         }
         Some(own) => conditions.judge(own),
         None => conditions.advice(),
     };
-    let advice = advice.ok_or("so many messages are lost that no timeout is long enough")?;
+    let advice = advice.ok_or("the message loss is so high that no timeout is long enough")?;
     let (from, to) = advice.election_timeout;
     let part = |part| advice.without_leader.took.quantile(part);
     if part(0.5).is_infinite() {
-        return Err("with such a network and such disks, most elections do not end".to_owned());
+        return Err("most simulated failovers did not complete with these settings".to_owned());
     }
-    say(&if arguments.json {
-        let answer = json!({
+    print(&if arguments.json {
+        let report = json!({
             "election_timeout_us": [from, to],
             "command": this_command(),
-            "needless_elections_a_year": advice.needless_a_year,
-            "without_leader_ms": { "p50": part(0.5), "p90": part(0.9), "p99": part(0.99) },
+            "spurious_elections_per_year": advice.needless_a_year,
+            "failover_ms": { "p50": part(0.5), "p90": part(0.9), "p99": part(0.99) },
         });
-        format!("{answer}\n")
+        format!("{report}\n")
     } else {
+        let label = match arguments.election_timeout {
+            Some(_) => "Evaluated",
+            None => "Recommended",
+        };
         let ms = |us: u64| us.div_ceil(1_000);
         format!(
-            "election-timeout {}ms..{}ms\n\
-             after a crash, half of the time there is a new leader after {:.0} ms, 99 times of 100 after {:.0} ms\n\
-             elections that nobody needs: at most {:.1} a year\n\
-             to repeat it: {}\n",
+            "{label}: election-timeout {}ms..{}ms\n\
+             Failover time: p50 {} ms, p99 {} ms\n\
+             Spurious elections: at most {:.1} per year\n{}",
             ms(from),
             ms(to),
-            part(0.5),
-            part(0.99),
+            cell(part(0.5)),
+            cell(part(0.99)),
             advice.needless_a_year,
-            this_command()
+            reproduce()
         )
     })?;
-    Ok(GOOD)
+    Ok(SUCCESS)
 }

@@ -1,4 +1,4 @@
-//! `raftworks lab tune`: which settings are better.
+//! `raftworks tune`: searches for the settings that improve a metric the most.
 
 use std::path::PathBuf;
 
@@ -8,43 +8,46 @@ use raftworks_labs::search::tune;
 use raftworks_view::words;
 use serde_json::{Value, json};
 
-use super::bench::{dial, measurable, told};
-use super::runs::{MeasureArgument, RunArguments, Runs};
-use super::table::{add_change, compared, table};
-use crate::exit::{GOOD, say};
+use super::bench::{dial, invalid, measurable};
+use super::runs::{CacheArgument, MetricArgument, Runs};
+use super::table::{CHANGE, add_change, cells, compared, table};
+use super::{count, reproduce};
+use crate::exit::{SUCCESS, print, print_json};
+use crate::fuzz::seeds::{Seeds, parse_seeds};
 use crate::shell::this_command;
 
-/// What to try.
+/// Arguments of `raftworks tune`.
 #[derive(Args)]
 pub(crate) struct TuneArguments {
-    /// The scenario (see docs/scenarios.md).
+    /// Scenario file
     file: PathBuf,
-    /// A setting with the values to try, such as "election-timeout 100ms..200ms,150ms..300ms".
-    /// Can be given several times.
+    /// Setting and values to try, e.g. "heartbeat 20ms,50ms" (repeatable)
     #[arg(long = "try", value_name = "SETTING", value_parser = dial, required = true)]
     dials: Vec<Dial>,
     #[command(flatten)]
-    what: MeasureArgument,
+    what: MetricArgument,
+    /// Seed range, end exclusive; each seed is one run
+    #[arg(long, value_name = "A..B", value_parser = parse_seeds, default_value = "0..1000")]
+    seeds: Seeds,
     #[command(flatten)]
-    runs: RunArguments,
-    /// Print what was tried as JSON.
+    cache: CacheArgument,
+    /// Print the results as JSON
     #[arg(long)]
     json: bool,
 }
 
 /// Runs the command.
-pub(super) fn run(arguments: &TuneArguments) -> Result<u8, String> {
-    let measure = arguments.what.measure;
+pub(crate) fn run(arguments: &TuneArguments) -> Result<u8, String> {
+    let measure = arguments.what.metric;
     let (_, text) = measurable(&arguments.file, measure)?;
     for dial in &arguments.dials {
         for value in &dial.values {
-            Setting::of(&text, &dial.at(value)).map_err(|wrong| told(&wrong))?;
+            Setting::of(&text, &dial.at(value)).map_err(|wrong| invalid("--try", &text, &wrong))?;
         }
     }
-    let mut runs = Runs::new(measure, 1_000, &arguments.runs)?;
-    let count = runs.seeds.count();
+    let mut runs = Runs::new(measure, arguments.seeds, &arguments.cache)?;
     let (tried, kept) = tune(measure, &arguments.dials, |lines| {
-        // Each value is fine; two of them may not go together.
+        // Each value is valid on its own, but a combination may not be.
         let Ok(setting) = Setting::of(&text, &lines.join(";")) else {
             return Ok(None);
         };
@@ -53,35 +56,31 @@ pub(super) fn run(arguments: &TuneArguments) -> Result<u8, String> {
     })?;
     if arguments.json {
         let tried = tried.iter().map(|it| {
-            let mut answer = json!({ "settings": it.line, "kept": it.is_kept });
-            add_change(&mut answer, Some(&it.change));
-            answer
+            let mut record = json!({ "settings": it.line, "kept": it.is_kept });
+            add_change(&mut record, Some(&it.change));
+            record
         });
         let tried: Vec<Value> = tried.collect();
-        let answer =
-            json!({ "tried": tried, "best": kept, "runs": count, "command": this_command() });
-        say(&format!("{answer:#}\n"))?;
-        return Ok(GOOD);
+        let (runs, command) = (arguments.seeds.count(), this_command());
+        print_json(&json!({ "tried": tried, "best": kept, "runs": runs, "command": command }))?;
+        return Ok(SUCCESS);
     }
-    let lines = tried.iter().map(|it| {
-        let is_kept = if it.is_kept { "kept" } else { "" };
-        vec![
-            it.line.clone(),
-            compared(measure, &it.change),
-            is_kept.to_owned(),
-        ]
-    });
-    let lines: Vec<Vec<String>> = lines.collect();
+    let mut rows = vec![cells(["Setting", CHANGE, "Decision"])];
+    rows.extend(tried.iter().map(|it| {
+        let decision = if it.is_kept { "kept" } else { "discarded" };
+        vec![it.line.clone(), compared(&it.change), decision.to_owned()]
+    }));
     let best = if kept.is_empty() {
-        "nothing is clearly better, by 5 % or more".to_owned()
+        "No setting gave a significant improvement of 5% or more.".to_owned()
     } else {
-        format!("best: {}", kept.join("; "))
+        format!("Best settings: {}", kept.join("; "))
     };
     let (name, _) = words::measured(measure);
-    say(&format!(
-        "{name}, {count} runs each\n{}{best}\nto repeat it: {}\n",
-        table(&lines),
-        this_command()
+    let runs = count(arguments.seeds.count(), "run");
+    print(&format!(
+        "{name}, {runs} per setting\n{}{best}\n{}",
+        table(&rows),
+        reproduce()
     ))?;
-    Ok(GOOD)
+    Ok(SUCCESS)
 }

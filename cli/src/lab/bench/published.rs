@@ -1,52 +1,57 @@
-//! Experiments that others published: what came out for them, beside what comes out here.
+//! `raftworks bench --preset`: reproduces a published experiment and compares the results.
 
 use raftworks_labs::bench::{Line, Outcome, Preset, Verdict};
 use raftworks_view::published::chart;
 use serde_json::Value;
 
 use super::{BenchArguments, SIZE, draw};
-use crate::exit::{GOOD, NOT_SO, say};
-use crate::explore::seeds::Seeds;
+use crate::exit::{self, print, print_data, success_if};
+use crate::fuzz::seeds::Seeds;
 use crate::lab::runs::each;
-use crate::lab::table::{csv, numbers, rounded};
+use crate::lab::table::{csv, lines, numbers, rounded, table};
 use crate::shell::this_command;
 
-/// Runs an experiment again, and says whether it comes out as published.
+/// Runs every setting of a preset. Fails if any result differs from the published one.
 pub(super) fn run(preset: Preset, arguments: &BenchArguments) -> Result<u8, String> {
-    let (mut all_agree, mut answers, mut outcomes) = (true, Vec::new(), Vec::new());
+    let (mut records, mut outcomes) = (Vec::new(), Vec::new());
     for line in preset.lines() {
         let scenario = line.scenario().map_err(|error| error.to_string())?;
-        let published = Seeds {
+        let seeds = arguments.seeds.unwrap_or(Seeds {
             from: 0,
             to: line.runs,
-        };
-        let seeds = arguments.runs.seeds.unwrap_or(published);
+        });
         let runs = each(seeds.count(), |run| line.run(&scenario, seeds.from + run));
         let outcome = Outcome::of(runs);
-        let verdict = outcome.verdict(&line);
-        all_agree &= verdict != Verdict::Differs;
-        let verdict = match verdict {
-            Verdict::AsPublished => "as published",
-            Verdict::Differs => "differs",
-            Verdict::TooFew => "too few runs to judge",
-            Verdict::NotPublished => "not published",
-        };
-        let answer = as_json(&line, &outcome, seeds.count(), verdict);
-        if arguments.json {
-            say(&format!("{answer}\n"))?;
-        } else if !arguments.csv {
-            say(&as_text(&line, &outcome, verdict))?;
-        }
-        answers.push(answer);
+        records.push(as_json(&line, &outcome, seeds.count()));
         outcomes.push((line, outcome));
-    }
-    if arguments.csv {
-        say(&csv(&answers))?;
     }
     if let Some(path) = &arguments.output {
         draw(path, &chart(preset, &outcomes, SIZE))?;
     }
-    Ok(if all_agree { GOOD } else { NOT_SO })
+    let tally = |verdict| {
+        let all = outcomes.iter();
+        all.filter(|(line, outcome)| outcome.verdict(line) == verdict)
+            .count()
+    };
+    let (matching, differing) = (tally(Verdict::AsPublished), tally(Verdict::Differs));
+    if arguments.json || arguments.csv {
+        let format = if arguments.csv { csv } else { lines };
+        print_data(&format(&records))?;
+        return Ok(success_if(differing == 0));
+    }
+    print(&as_text(&outcomes))?;
+    let skipped = outcomes.len() - matching - differing;
+    let summary = format!("{matching} matched, {differing} differed, {skipped} not compared");
+    exit::verdict(differing == 0, &summary)
+}
+
+fn result(line: &Line, outcome: &Outcome) -> &'static str {
+    match outcome.verdict(line) {
+        Verdict::AsPublished => "matches",
+        Verdict::Differs => "differs",
+        Verdict::TooFew => "too few runs",
+        Verdict::NotPublished => "not published",
+    }
 }
 
 fn name_of(part: Option<f64>) -> String {
@@ -55,29 +60,45 @@ fn name_of(part: Option<f64>) -> String {
     })
 }
 
-fn as_json(line: &Line, outcome: &Outcome, runs: u64, verdict: &str) -> Value {
-    let mut answer = numbers(&outcome.took, Some(0.5));
+fn as_json(line: &Line, outcome: &Outcome, runs: u64) -> Value {
+    let mut record = numbers(&outcome.took, Some(0.5));
     let published = line.published.iter();
     let published = published.map(|it| (name_of(it.part), it.ms.into()));
-    answer["line"] = line.name.as_str().into();
-    answer["runs"] = runs.into();
-    answer["messages"] = rounded(outcome.messages);
-    answer["published"] = Value::Object(published.collect());
-    answer["verdict"] = verdict.into();
-    answer["command"] = this_command().into();
-    answer
+    record["settings"] = line.name.as_str().into();
+    record["runs"] = runs.into();
+    record["messages"] = rounded(outcome.messages);
+    record["published"] = Value::Object(published.collect());
+    record["verdict"] = result(line, outcome).into();
+    record["command"] = this_command().into();
+    record
 }
 
-fn as_text(line: &Line, outcome: &Outcome, verdict: &str) -> String {
-    let compared = line.published.iter().map(|it| {
-        let ours = outcome.beside(it);
-        format!("{} {ours:.0} ms ({:.0})", name_of(it.part), it.ms)
-    });
-    let compared: Vec<String> = if line.published.is_empty() {
-        vec![format!("p95 {:.0} ms", outcome.took.quantile(0.95))]
-    } else {
-        compared.collect()
-    };
-    let name = &line.name;
-    format!("{name:24} {}: {verdict}\n", compared.join(", "))
+fn as_text(outcomes: &[(Line, Outcome)]) -> String {
+    // One column for each statistic that was published for any setting.
+    let mut statistics = Vec::new();
+    for published in outcomes.iter().flat_map(|(line, _)| &line.published) {
+        if !statistics.contains(&published.part) {
+            statistics.push(published.part);
+        }
+    }
+    let mut headings = vec!["Setting".to_owned()];
+    headings.extend(statistics.iter().map(|it| format!("{} (ms)", name_of(*it))));
+    headings.push("Result".to_owned());
+    let mut rows = vec![headings];
+    for (line, outcome) in outcomes {
+        let mut row = vec![line.name.clone()];
+        row.extend(statistics.iter().map(|statistic| {
+            let simulated = outcome.took.value(*statistic);
+            match line.published.iter().find(|it| it.part == *statistic) {
+                Some(published) => format!("{simulated:.0} ({:.0})", published.ms),
+                None => format!("{simulated:.0}"),
+            }
+        }));
+        row.push(result(line, outcome).to_owned());
+        rows.push(row);
+    }
+    format!(
+        "Failover time, with published values in parentheses\n{}",
+        table(&rows)
+    )
 }

@@ -1,0 +1,93 @@
+//! Checks that the verdicts of `plan`, `bench` and `attack` match their exit codes, and that the
+//! attack table in the book matches the simulator.
+
+use raftworks_sim::PROTECTIONS;
+use raftworks_view::threats::{Outcome, THREATS};
+use raftworks_view::words;
+
+use crate::common::{file, place, raftworks, stderr, stdout};
+
+/// Runs a command and asserts its exit code and the verdict on its last line.
+fn assert_verdict(arguments: &[&str], passes: bool) {
+    let output = raftworks(arguments);
+    let text = stdout(&output);
+    let (code, word) = if passes {
+        (0, "PASSED: ")
+    } else {
+        (1, "FAILED: ")
+    };
+    assert_eq!(
+        output.status.code(),
+        Some(code),
+        "{text}{}",
+        stderr(&output)
+    );
+    assert!(text.lines().last().unwrap().starts_with(word), "{text}");
+}
+
+#[test]
+fn plan_quorum_ends_with_a_verdict() {
+    for (options, passes) in [
+        ([].as_slice(), true),
+        (&["--to", "1..3"], true),
+        (&["--quorum-sizes", "4,2"], true),
+        (&["--quorum-sizes", "3,2"], false),
+        (&["--down", "4,5", "--exclude-down"], false),
+    ] {
+        assert_verdict(
+            &[&["plan", "quorum", "--voters", "1..5"], options].concat(),
+            passes,
+        );
+    }
+}
+
+#[test]
+fn a_preset_with_too_few_runs_is_not_reported_as_matching() {
+    let arguments = ["bench", "--preset", "backoff", "--seeds", "0..5"];
+    let output = raftworks(&arguments);
+    assert!(output.status.success());
+    assert!(stdout(&output).ends_with("PASSED: 0 matched, 0 differed, 4 not compared\n"));
+}
+
+#[test]
+fn verifying_evidence_ends_with_a_verdict() {
+    let path = place("evidence.json");
+    assert!(
+        raftworks(&["attack", "double-vote", "--evidence", &path])
+            .status
+            .success()
+    );
+    assert_verdict(&["attack", "--verify", &path], true);
+
+    let text = std::fs::read_to_string(&path).unwrap();
+    let mut evidence: serde_json::Value = serde_json::from_str(&text).unwrap();
+    evidence["statements"][1] = evidence["statements"][0].clone();
+    let forged = file("forged.json", evidence.to_string().as_bytes());
+    assert_verdict(&["attack", "--verify", &forged], false);
+}
+
+#[test]
+fn the_book_lists_every_attack_with_its_outcome() {
+    let book = include_str!("../../docs/threats.md");
+    let names = words::threats();
+    for threat in THREATS {
+        // `attacks_have_their_expected_outcomes` checks these against the simulator.
+        let outcomes = threat.expected();
+        let is_safe = |it: &Outcome| matches!(it, Outcome::Stopped | Outcome::Harmless);
+        let defense = match outcomes.iter().position(is_safe) {
+            Some(0) => "Not needed",
+            Some(level) => names.protections.of(PROTECTIONS[level]),
+            None if outcomes.contains(&Outcome::Caught) => "None, but caught",
+            None => "None",
+        };
+        let start = format!("| **{}**", threat.name());
+        let end = format!("| {} | {defense} |", names.outcomes.of(outcomes[0]));
+        let is_listed = book
+            .lines()
+            .any(|row| row.starts_with(&start) && row.ends_with(&end));
+        assert!(
+            is_listed,
+            "docs/threats.md has no row {start} \u{2026} {end}"
+        );
+    }
+}
