@@ -66,7 +66,7 @@ macro_rules! threats {
             /// The text of the scenario that shows it, without any protection.
             pub fn text(self) -> &'static str {
                 match self { $(Threat::$Threat => {
-                    include_str!(concat!("../../scenarios/attacks/", $name, ".raft"))
+                    raftworks_scenarios::ATTACKS.get($name).unwrap_or_default()
                 })* }
             }
         }

@@ -31,7 +31,7 @@ fn every_scenario_refines_the_specification() {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../scenarios");
     let files = std::fs::read_dir(folder).expect("the folder of scenarios");
     let paths = files.map(|file| file.expect("a file").path());
-    for path in paths.filter(|path| path.is_file()) {
+    for path in paths.filter(|path| path.extension().is_some_and(|it| it == "raft")) {
         let text = std::fs::read_to_string(&path).expect("text");
         let scenario = Scenario::parse(&text).expect("a scenario");
         if scenario.cluster.options.rules.off().is_empty() {

@@ -1,12 +1,7 @@
-//! The scenarios that the page brings along.
-
-#[cfg(feature = "apart")]
-use std::{
-    cell::{Cell, RefCell},
-    collections::BTreeMap,
-};
+//! The built-in scenarios that the playground offers, grouped by subject.
 
 use raftworks_core::Rule as RaftRule;
+use raftworks_scenarios::{CHAPTERS, EXAMPLES};
 use raftworks_sim::Rule;
 
 use crate::command::Kind;
@@ -19,133 +14,65 @@ pub struct ScenarioFile {
     pub key: &'static str,
     /// What it is about.
     pub shelf: Shelf,
-    /// Its title in each of [`words::LANGUAGES`].
-    titles: [&'static str; 2],
+    /// File name, without folder and extension.
+    file: &'static str,
 }
 
-/// Makes the list of files, and that of their texts.
 macro_rules! scenarios {
-    ($($shelf:ident: $($key:literal in $path:literal),* ;)*) => {
-        /// All of them, the chapters of the course first, and on each shelf the easier ones.
+    ($($shelf:ident: $($key:literal $(in $file:literal)?),* ;)*) => {
+        /// All built-in scenarios: the course first, then each subject from easy to hard.
         pub const LIST: &[ScenarioFile] = &[$($(ScenarioFile {
             key: $key,
             shelf: Shelf::$shelf,
-            titles: [
-                alone!(quoted(text_of!($path), "title \"")),
-                alone!(quoted(text_of!($path), "\nin de \"")),
-            ],
+            file: [$($file,)? $key][0],
         }),*),*];
-
-        #[cfg(not(feature = "apart"))]
-        const TEXTS: &[&str] = &[$($(text_of!($path)),*),*];
-
-        /// Where they stand among the project's scenarios.
-        #[cfg(feature = "apart")]
-        const PATHS: &[&str] = &[$($($path),*),*];
     };
-}
-
-macro_rules! text_of {
-    ($path:literal) => {
-        include_str!(concat!("../../scenarios/", $path, ".raft"))
-    };
-}
-
-/// A part of a text, without the rest of it in the program.
-macro_rules! alone {
-    ($part:expr) => {{
-        const PART: &str = $part;
-        const COPY: [u8; PART.len()] = copy(PART);
-        match str::from_utf8(&COPY) {
-            Ok(part) => part,
-            Err(_) => "",
-        }
-    }};
-}
-
-const fn copy<const N: usize>(part: &str) -> [u8; N] {
-    let mut copy = [0; N];
-    copy.copy_from_slice(part.as_bytes());
-    copy
-}
-
-/// What follows the first `before`, to the next quotation mark.
-const fn quoted<'a>(text: &'a str, before: &str) -> &'a str {
-    let from = place_of(before.as_bytes(), text.as_bytes()) + before.len();
-    let (_, rest) = text.split_at(from);
-    rest.split_at(place_of(b"\"", rest.as_bytes())).0
-}
-
-/// Where it stands. Does not compile when it does not.
-const fn place_of(what: &[u8], text: &[u8]) -> usize {
-    let (mut from, mut same) = (0, 0);
-    while same < what.len() {
-        if text[from + same] == what[same] {
-            same += 1;
-        } else {
-            from += 1;
-            same = 0;
-        }
-    }
-    from
 }
 
 scenarios! {
     Course:
-        "one-leader" in "chapters/1-one-leader",
-        "votes" in "chapters/2-votes",
-        "the-log" in "chapters/3-the-log",
-        "committed" in "chapters/4-committed",
-        "logs-that-differ" in "chapters/5-logs-that-differ",
-        "who-may-lead" in "chapters/6-who-may-lead",
-        "old-terms" in "chapters/7-old-terms",
-        "cut-in-two" in "chapters/8-cut-in-two",
-        "new-members" in "chapters/9-new-members",
-        "honest-reads" in "chapters/10-honest-reads";
+        "one-leader" in "1-one-leader",
+        "votes" in "2-votes",
+        "the-log" in "3-the-log",
+        "committed" in "4-committed",
+        "logs-that-differ" in "5-logs-that-differ",
+        "who-may-lead" in "6-who-may-lead",
+        "old-terms" in "7-old-terms",
+        "cut-in-two" in "8-cut-in-two",
+        "new-members" in "9-new-members",
+        "honest-reads" in "10-honest-reads";
     Elections:
-        "clean-election" in "clean-election",
-        "predict" in "predict",
-        "split-vote" in "split-vote",
-        "leadership-transfer" in "leadership-transfer",
-        "pre-vote" in "pre-vote",
-        "disruptive-server" in "disruptive-server",
-        "check-quorum" in "check-quorum",
-        "narrow-timeouts" in "narrow-timeouts",
-        "constrained-election" in "constrained-election";
+        "clean-election",
+        "predict",
+        "split-vote",
+        "leadership-transfer",
+        "pre-vote",
+        "disruptive-server",
+        "check-quorum",
+        "narrow-timeouts",
+        "constrained-election";
     Logs:
-        "welcome" in "welcome",
-        "leader-crash" in "leader-crash",
-        "snapshot" in "snapshot",
-        "quorum-loss" in "quorum-loss",
-        "figure-7" in "figure-7";
+        "welcome",
+        "leader-crash",
+        "snapshot",
+        "quorum-loss",
+        "figure-7";
     Members:
-        "grow-the-cluster" in "grow-the-cluster",
-        "replace-the-servers" in "replace-the-servers",
-        "witness" in "witness",
-        "flexible-quorums" in "flexible-quorums";
+        "grow-the-cluster",
+        "replace-the-servers",
+        "witness",
+        "flexible-quorums";
     Clients:
-        "read-index" in "read-index",
-        "lease-read" in "lease-read",
-        "slow-clock" in "slow-clock",
-        "clock-out-of-bounds" in "clock-out-of-bounds";
+        "read-index",
+        "lease-read",
+        "slow-clock",
+        "clock-out-of-bounds";
     Faults:
-        "minority-partition" in "minority-partition",
-        "partial-connectivity" in "partial-connectivity",
-        "chained" in "chained",
-        "wiped-disk" in "wiped-disk",
-        "quorum-gone" in "quorum-gone";
-}
-
-#[cfg(feature = "apart")]
-thread_local! {
-    static BRINGS: Cell<fn(&str) -> String> = const { Cell::new(|_| String::new()) };
-    static BROUGHT: RefCell<BTreeMap<usize, &'static str>> = const { RefCell::new(BTreeMap::new()) };
-}
-
-/// Says who brings the text that stands at a path such as `chapters/2-votes`.
-#[cfg(feature = "apart")]
-pub fn bring_with(brings: fn(&str) -> String) {
-    BRINGS.set(brings);
+        "minority-partition",
+        "partial-connectivity",
+        "chained",
+        "wiped-disk",
+        "quorum-gone";
 }
 
 /// What scenarios that belong together are about.
@@ -235,37 +162,27 @@ impl ScenarioFile {
         }
     }
 
-    /// What stands in it.
-    #[cfg(not(feature = "apart"))]
+    /// Returns the scenario's source text.
     pub fn text(&self) -> &'static str {
-        let mut texts = LIST.iter().zip(TEXTS);
-        let found = texts.find(|(file, _)| file.key == self.key);
-        found.map_or("", |(_, text)| text)
-    }
-
-    /// What stands in it. It is brought when it is wanted for the first time; with the first
-    /// chapter the page begins.
-    #[cfg(feature = "apart")]
-    pub fn text(&self) -> &'static str {
-        let Some(place) = LIST.iter().position(|file| file.key == self.key) else {
-            return "";
+        let folder = match self.shelf {
+            Shelf::Course => CHAPTERS,
+            _ => EXAMPLES,
         };
-        if place == 0 {
-            return text_of!("chapters/1-one-leader");
-        }
-        let known = BROUGHT.with_borrow(|texts| texts.get(&place).copied());
-        known.unwrap_or_else(|| {
-            let text: &'static str = BRINGS.get()(PATHS[place]).leak();
-            BROUGHT.with_borrow_mut(|texts| texts.insert(place, text));
-            text
-        })
+        folder.get(self.file).unwrap_or_default()
     }
 
-    /// Its title in the language of the page.
+    /// Returns the title in the current language, without parsing the scenario.
     pub fn title(&self) -> &'static str {
-        let mut titles = words::LANGUAGES.into_iter().zip(self.titles);
-        let found = titles.find(|(language, _)| *language == words::language());
-        found.map_or(self.key, |(_, title)| title)
+        let translation = format!("in {} ", words::language().code());
+        let mut lines = self
+            .text()
+            .lines()
+            .skip_while(|it| !it.starts_with("title "));
+        let title = lines.next();
+        let mut translations = lines.take_while(|line| line.starts_with("in "));
+        let line = translations.find(|line| line.starts_with(&translation));
+        let quoted = line.or(title).and_then(|line| line.split('"').nth(1));
+        quoted.unwrap_or(self.key)
     }
 }
 
@@ -281,15 +198,8 @@ mod tests {
 
     #[test]
     fn every_scenario_file_is_in_the_list_and_reads() {
-        let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios");
-        let files = |folder: &str| {
-            let files = std::fs::read_dir(format!("{root}{folder}")).unwrap();
-            files
-                .filter(|file| file.as_ref().unwrap().path().is_file())
-                .count()
-        };
         assert_eq!(
-            files("") + files("/chapters"),
+            EXAMPLES.names().len() + CHAPTERS.names().len(),
             LIST.len(),
             "a file is not in the list"
         );

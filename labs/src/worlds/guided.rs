@@ -18,14 +18,15 @@ const MOST_STRETCH: u64 = 100;
 impl App {
     /// The text of the scenario that shows what the application needs.
     pub fn text(self) -> &'static str {
-        match self {
-            App::Cart => include_str!("../../../scenarios/worlds/cart.raft"),
-            App::Likes => include_str!("../../../scenarios/worlds/likes.raft"),
-            App::Bank => include_str!("../../../scenarios/worlds/bank.raft"),
-            App::Seats => include_str!("../../../scenarios/worlds/seats.raft"),
-            App::Name => include_str!("../../../scenarios/worlds/name.raft"),
-            App::Configuration => include_str!("../../../scenarios/worlds/configuration.raft"),
-        }
+        let name = match self {
+            App::Cart => "cart",
+            App::Likes => "likes",
+            App::Bank => "bank",
+            App::Seats => "seats",
+            App::Name => "name",
+            App::Configuration => "configuration",
+        };
+        raftworks_scenarios::WORLDS.get(name).unwrap_or_default()
     }
 
     /// That scenario.

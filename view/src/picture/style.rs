@@ -4,7 +4,7 @@
 const CHARTS: &str = "/* Charts.";
 
 fn sheet() -> (&'static str, &'static str) {
-    let whole = include_str!("../../../static/picture.css");
+    let whole = include_str!("picture.css");
     whole.split_once(CHARTS).unwrap_or((whole, ""))
 }
 

@@ -1,0 +1,34 @@
+//! Generates one table of `(name, text)` pairs per scenario folder.
+
+use std::fmt::Write as _;
+use std::path::PathBuf;
+use std::{env, fs, io};
+
+const FOLDERS: [(&str, &str); 5] = [
+    ("EXAMPLES", ""),
+    ("CHAPTERS", "chapters"),
+    ("RULES", "rules"),
+    ("ATTACKS", "attacks"),
+    ("WORLDS", "worlds"),
+];
+
+fn main() -> io::Result<()> {
+    let directory = |variable| PathBuf::from(env::var_os(variable).expect("set by Cargo"));
+    let mut code = String::new();
+    for (table, folder) in FOLDERS {
+        let mut names = Vec::new();
+        for entry in fs::read_dir(directory("CARGO_MANIFEST_DIR").join(folder))? {
+            let file = entry?.file_name().to_string_lossy().into_owned();
+            names.extend(file.strip_suffix(".raft").map(str::to_owned));
+        }
+        names.sort();
+        let _ = writeln!(code, "pub(crate) const {table}: &[(&str, &str)] = &[");
+        for name in names {
+            let path = format!("/{folder}/{name}.raft").replace("//", "/");
+            let text = format!("include_str!(concat!(env!(\"CARGO_MANIFEST_DIR\"), {path:?}))");
+            let _ = writeln!(code, "    ({name:?}, {text}),");
+        }
+        code.push_str("];\n");
+    }
+    fs::write(directory("OUT_DIR").join("tables.rs"), code)
+}

@@ -1,0 +1,40 @@
+//! The built-in scenario files of Raftworks, embedded as text.
+//!
+//! ```
+//! let text = raftworks_scenarios::EXAMPLES.get("leader-crash").unwrap();
+//! assert!(text.contains("crash leader"));
+//! ```
+
+#![no_std]
+
+mod tables {
+    include!(concat!(env!("OUT_DIR"), "/tables.rs"));
+}
+
+/// The scenario files in one folder.
+#[derive(Clone, Copy, Debug)]
+pub struct Folder(&'static [(&'static str, &'static str)]);
+
+/// Example scenarios, shown in the playground and the book.
+pub const EXAMPLES: Folder = Folder(tables::EXAMPLES);
+/// The chapters of the course.
+pub const CHAPTERS: Folder = Folder(tables::CHAPTERS);
+/// For each Raft rule, a scenario that fails when the rule is disabled.
+pub const RULES: Folder = Folder(tables::RULES);
+/// Network and Byzantine attacks.
+pub const ATTACKS: Folder = Folder(tables::ATTACKS);
+/// Workloads that compare Raft with CRDTs.
+pub const WORLDS: Folder = Folder(tables::WORLDS);
+
+impl Folder {
+    /// Returns the text of the file `NAME.raft`.
+    pub fn get(self, name: &str) -> Option<&'static str> {
+        let file = self.0.iter().find(|(other, _)| *other == name);
+        file.map(|(_, text)| *text)
+    }
+
+    /// Returns the file names, sorted and without the `.raft` extension.
+    pub fn names(self) -> impl ExactSizeIterator<Item = &'static str> {
+        self.0.iter().map(|(name, _)| *name)
+    }
+}
