@@ -10,7 +10,7 @@ mod walk;
 
 use std::sync::Arc;
 
-pub use renumber::renumber;
+pub use renumber::{MAX_RENUMBERED, renumber};
 pub use walk::Walk;
 
 use raftworks_core::{Note, ServerId, Term, Time};
