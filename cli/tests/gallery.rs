@@ -1,0 +1,66 @@
+//! Checks that `docs/gallery.md` lists exactly the built-in scenarios.
+
+use std::path::Path;
+
+use raftworks_view::link::{self, Source};
+use raftworks_view::page::Room;
+use raftworks_view::scenarios;
+
+const GALLERY: &str = include_str!("../../docs/gallery.md");
+
+/// A table row that describes a scenario.
+struct Entry {
+    name: &'static str,
+    /// The URL fragment of the row's playground link.
+    fragment: &'static str,
+    /// The scenario's file, relative to `scenarios/`.
+    file: String,
+}
+
+fn entries() -> Vec<Entry> {
+    let rows = GALLERY.lines().filter_map(|line| line.strip_prefix("| [`"));
+    rows.map(|row| {
+        let (name, rest) = row.split_once("`](../index.html#").expect(row);
+        let (fragment, rest) = rest.split_once(") | ").expect(row);
+        // Only the table of course chapters has a column for the file.
+        let file = match rest.split_once(" | ") {
+            Some((file, _)) => format!("chapters/{}", file.trim_matches('`')),
+            None => format!("{name}.raft"),
+        };
+        Entry {
+            name,
+            fragment,
+            file,
+        }
+    })
+    .collect()
+}
+
+#[test]
+fn lists_every_built_in_scenario_once() {
+    let mut listed: Vec<&str> = entries().iter().map(|entry| entry.name).collect();
+    let mut built_in: Vec<&str> = scenarios::LIST.iter().map(|file| file.key).collect();
+    listed.sort_unstable();
+    built_in.sort_unstable();
+    assert_eq!(listed, built_in);
+}
+
+#[test]
+fn links_open_the_named_scenario() {
+    for Entry { name, fragment, .. } in entries() {
+        let source = link::decode(fragment).map(|link| link.source);
+        assert_eq!(source, Ok(Source::Shipped(name)));
+        let opens_learn_tab = link::room(fragment) == Some(Room::Learn);
+        let is_chapter = scenarios::chapter(name).is_some();
+        assert_eq!(opens_learn_tab, is_chapter, "{name}");
+    }
+}
+
+#[test]
+fn files_contain_the_named_scenario() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scenarios");
+    for Entry { name, file, .. } in entries() {
+        let text = std::fs::read_to_string(folder.join(&file)).expect(&file);
+        assert_eq!(Source::of(text), Source::Shipped(name), "{file}");
+    }
+}
