@@ -48,7 +48,7 @@ impl fmt::Display for Proof {
             Said::Votes(one, other) => {
                 write!(f, "it votes for server {one} and for server {other}")
             }
-            Said::Entries(index) => write!(f, "entry {index} is this, and that it is another one"),
+            Said::Entries(index) => write!(f, "entry {index} has two different values"),
         }
     }
 }

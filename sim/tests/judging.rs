@@ -75,13 +75,19 @@ fn what_comes_out_holds() {
 #[test]
 fn what_does_not_come_out_says_what_was_seen_when() {
     for (expectation, seen) in [
-        ("expect leader 2 by 1s", "server 1 leads"),
-        ("expect leader by 15ms", "nobody leads"),
-        ("expect never leader from 0s to 1s", "server 1 leads"),
-        ("expect always leader from 0s to 1s", "at 0s: nobody leads"),
+        ("expect leader 2 by 1s", "server 1 is the leader"),
+        ("expect leader by 15ms", "there is no leader"),
+        (
+            "expect never leader from 0s to 1s",
+            "server 1 is the leader",
+        ),
+        (
+            "expect always leader from 0s to 1s",
+            "at 0s: there is no leader",
+        ),
         (
             "expect always leader 1 from 1s to 3s",
-            "at 2s: nobody leads",
+            "at 2s: there is no leader",
         ),
         (
             "expect x=6 on all at 1s",
@@ -101,7 +107,7 @@ fn what_does_not_come_out_says_what_was_seen_when() {
         ("expect exactly 0 leaders from 0s to 1s", "it happened once"),
         (
             "expect at-least 3 leaders from 0s to 4s",
-            "to the end: it happened 2 times",
+            "at the end: it happened 2 times",
         ),
         (
             "expect at-most 1 leader from 0s to 4s",
@@ -109,7 +115,7 @@ fn what_does_not_come_out_says_what_was_seen_when() {
         ),
         (
             "expect violates log-matching by 4s",
-            "to the end: no violation",
+            "at the end: no violation",
         ),
     ] {
         let verdict = verdict(expectation, None);

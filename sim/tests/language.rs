@@ -14,11 +14,11 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
     let table = [
         (
             "at 1s kill 2",
-            "line 1, column 7: expected something to do, found \u{201c}kill\u{201d}; did you mean \u{201c}crash\u{201d}?",
+            "line 1, column 7: expected an action or a caption, found \u{201c}kill\u{201d}; did you mean \u{201c}crash\u{201d}?",
         ),
         (
             "servres 5",
-            "line 1, column 1: expected the beginning of a line, found \u{201c}servres\u{201d}; \
+            "line 1, column 1: expected a setting, a step or an expectation, found \u{201c}servres\u{201d}; \
              did you mean \u{201c}servers\u{201d}?",
         ),
         (
@@ -31,13 +31,12 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
         ),
         (
             "at 1s crsh 3",
-            "line 1, column 7: expected something to do, found \u{201c}crsh\u{201d}; did you \
+            "line 1, column 7: expected an action or a caption, found \u{201c}crsh\u{201d}; did you \
              mean \u{201c}crash\u{201d}?",
         ),
         (
             "servers 100\nat 0s every 10ms forge append from all to all",
-            "line 2, column 13: expected at least 100 ms, or fewer servers: so many messages fill \
-             the memory, found \u{201c}10ms\u{201d}",
+            "line 2, column 13: expected at least 100 ms, or fewer servers: that many messages would exhaust memory, found \u{201c}10ms\u{201d}",
         ),
         (
             "at soon crash 3",
@@ -46,7 +45,7 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
         ),
         (
             "at 1s say hello",
-            "line 1, column 11: expected words in quotation marks, at most 500 characters, \
+            "line 1, column 11: expected quoted text of at most 500 characters, \
              found \u{201c}hello\u{201d}",
         ),
         (
@@ -72,13 +71,12 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
         ),
         (
             "at 1s say \"a\" about log",
-            "line 1, column 21: expected what the text is about, such as logs, found \
+            "line 1, column 21: expected a topic, such as logs, found \
              \u{201c}log\u{201d}; did you mean \u{201c}logs\u{201d}?",
         ),
         (
             "at 1s say \"a\" bet leeder",
-            "line 1, column 19: expected servers: a number, a word such as leader or majority, or \
-             a name that a line of this scenario gives, found \u{201c}leeder\u{201d}; did \
+            "line 1, column 19: expected servers: a number, a word such as leader or majority, or a name defined in this scenario, found \u{201c}leeder\u{201d}; did \
              you mean \u{201c}leader\u{201d}?",
         ),
         (
@@ -97,7 +95,7 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
         ),
         (
             "expect exactly 2 electons from 0s to 1s",
-            "line 1, column 18: expected something that happens, such as leader or commit 3, \
+            "line 1, column 18: expected an event, such as leader or commit 3, \
              found \u{201c}electons\u{201d}; did you mean \u{201c}election\u{201d}?",
         ),
         (
@@ -120,7 +118,7 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
         ),
         (
             "server 3 campain off",
-            "line 1, column 10: expected what this server has for itself, such as campaign off, \
+            "line 1, column 10: expected a per-server setting, such as campaign off, \
              found \u{201c}campain\u{201d}; did you mean \u{201c}campaign\u{201d}?",
         ),
         (
@@ -135,14 +133,12 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
         ),
         (
             "at 1s crash leeder",
-            "line 1, column 13: expected servers: a number, a word such as leader or majority, or \
-             a name that a line of this scenario gives, found \u{201c}leeder\u{201d}; did \
+            "line 1, column 13: expected servers: a number, a word such as leader or majority, or a name defined in this scenario, found \u{201c}leeder\u{201d}; did \
              you mean \u{201c}leader\u{201d}?",
         ),
         (
             "servers 3\nat 1s name leader as boss\nat 2s partition bos 4 | rest",
-            "line 3, column 17: expected servers: a number, a word such as leader or majority, or \
-             a name that a line of this scenario gives, found \u{201c}bos\u{201d}; did \
+            "line 3, column 17: expected servers: a number, a word such as leader or majority, or a name defined in this scenario, found \u{201c}bos\u{201d}; did \
              you mean \u{201c}boss\u{201d}?",
         ),
         (
@@ -151,8 +147,7 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
         ),
         (
             "at 1s name leader as every",
-            "line 1, column 22: expected a new name: small letters, digits and hyphens, and no \
-             word of the language, found \u{201c}every\u{201d}",
+            "line 1, column 22: expected a new name: lowercase letters, digits and hyphens, and not a keyword, found \u{201c}every\u{201d}",
         ),
         (
             "until 2s\nexpect never leader from 1s to 3s",
@@ -166,7 +161,7 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
         ),
         (
             "log 1: 1\nlog 1: 2",
-            "line 2, column 5: expected a server whose log no other line gives, found \
+            "line 2, column 5: expected a server whose log is not already defined, found \
              \u{201c}1\u{201d}",
         ),
         (
@@ -180,13 +175,11 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
         ),
         (
             "client reads 50% leese",
-            "line 1, column 18: expected something about the client, each once, and pause or \
-             every, but not both, found \u{201c}leese\u{201d}; did you mean \u{201c}lease\u{201d}?",
+            "line 1, column 18: expected a client setting (each at most once, and not both pause and every), found \u{201c}leese\u{201d}; did you mean \u{201c}lease\u{201d}?",
         ),
         (
             "client near 1 near 2",
-            "line 1, column 15: expected something about the client, each once, and pause or \
-             every, but not both, found \u{201c}near\u{201d}",
+            "line 1, column 15: expected a client setting (each at most once, and not both pause and every), found \u{201c}near\u{201d}",
         ),
         (
             "expect never violates log-matching by 1s",
@@ -204,7 +197,7 @@ fn errors_name_the_place_what_was_expected_and_the_nearest_word() {
         ),
         (
             "when \u{e9}lection crash 1",
-            "line 1, column 6: expected something that happens, such as leader or commit 3, \
+            "line 1, column 6: expected an event, such as leader or commit 3, \
              found \u{201c}\u{e9}lection\u{201d}; did you mean \u{201c}election\u{201d}?",
         ),
     ];
@@ -284,7 +277,7 @@ fn a_line_can_be_followed_by_its_texts_in_other_languages() {
     assert!(wrong("in German \"C\"").contains("the code of a language"));
     assert!(wrong("in de \"C\"\nin de \"D\"").contains("one translation of each text"));
     let nothing = error("servers 3\nin de \"A\"\n");
-    assert!(nothing.contains("a line above that tells the reader something"));
+    assert!(nothing.contains("a preceding line with text to translate"));
 }
 
 #[test]

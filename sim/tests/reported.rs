@@ -71,7 +71,7 @@ fn what_is_seen_says_why_it_is_not_what_was_expected() {
         ),
         (
             include_str!("reported/voters-without-a-leader.raft"),
-            "at 1100ms: nobody leads; server 1: voters 2 3",
+            "at 1100ms: there is no leader; server 1: voters 2 3",
         ),
     ];
     for (text, expected) in cases {
@@ -86,12 +86,12 @@ fn what_cannot_be_done_is_skipped_for_its_true_reason() {
     assert_eq!(
         skipped,
         [
-            "server 1 leads, and waits for no election timeout",
+            "server 1 is the leader and has no election timer",
             "there is no copy of the disk of server 2",
             "server 4 may not lead, and starts no election",
             "server 3 is down",
             "server 3 is down",
-            "your client waits for no answer",
+            "your client has no pending request",
         ]
     );
 }

@@ -87,7 +87,7 @@ fn signed(seed: u64) -> Scenario {
     scenario
 }
 
-/// `raftworks explore --protection signatures` does the same with more of them.
+/// `raftworks fuzz --protection signatures` does the same with more of them.
 #[test]
 fn signatures_convict_nobody_who_is_honest() {
     let mut failures = Vec::new();

@@ -126,7 +126,7 @@ mod tests {
     fn what_does_not_come_out_says_with_which_seed_and_what_was_seen() {
         let all = tried("servers 3\nseed 7\nuntil 1s\nexpect term 9 by 1s\n");
         assert!(!all[0].0 && all[1].0);
-        let begin = "line 4: expect term 9 by 1s: not with seed 7 (21 of 21 seeds): to the end: ";
+        let begin = "line 4: expect term 9 by 1s: not with seed 7 (21 of 21 seeds): at the end: ";
         assert!(all[0].1.starts_with(begin), "{}", all[0].1);
         let unsound = "servers 3\nuntil 100ms\nlog 1: 1 3\nlog 2: 2 3\nlog 3: term 3\n";
         let all = tried(unsound);

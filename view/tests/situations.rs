@@ -30,21 +30,21 @@ const TABLE: &[Row] = &[
     (
         "servers 5",
         0,
-        "Nobody leads. An election decides.",
+        "There is no leader. An election will follow.",
         "Whoever gets three of five votes will lead.",
         None,
     ),
     (
         "servers 5",
         1000,
-        "Server 2 leads, and all is well.",
+        "Server 2 leads a healthy cluster.",
         "An entry is committed when three of five have it on their disks. Two may fail.",
         None,
     ),
     (
         "servers 3; server 1 campaign off; server 3 campaign off",
         1000,
-        "Server 2 leads, and all is well.",
+        "Server 2 leads a healthy cluster.",
         "An entry is committed when two of three have it on their disks. If the leader fails, nobody can take its place.",
         None,
     ),
@@ -58,21 +58,21 @@ const TABLE: &[Row] = &[
     (
         "servers 2",
         1000,
-        "Server 2 leads, and all is well.",
+        "Server 2 leads a healthy cluster.",
         "An entry is committed when two of two have it on their disks. None may fail.",
         None,
     ),
     (
         "servers 25",
         1000,
-        "Server 24 leads, and all is well.",
+        "Server 24 leads a healthy cluster.",
         "An entry is committed when 13 of 25 have it on their disks. Twelve may fail.",
         None,
     ),
     (
         "servers 4; members 1 2 3 learners 4",
         1000,
-        "Server 2 leads, and all is well.",
+        "Server 2 leads a healthy cluster.",
         "An entry is committed when two of three have it on their disks. One may fail. \
          Server 4 is a learner: it receives the log, and has no vote.",
         None,
@@ -80,7 +80,7 @@ const TABLE: &[Row] = &[
     (
         "servers 3; members 1 2 3 witnesses 3",
         1000,
-        "Server 2 leads, and all is well.",
+        "Server 2 leads a healthy cluster.",
         "An entry is committed when two of three have it on their disks. One may fail. \
          Server 3 is a witness: it votes, and keeps no commands.",
         None,
@@ -88,7 +88,7 @@ const TABLE: &[Row] = &[
     (
         "servers 5; members 1 2 3 4 5 quorums 4 2",
         1000,
-        "Server 2 leads, and all is well.",
+        "Server 2 leads a healthy cluster.",
         "Four of five elect a leader, and two of five commit an entry. One may fail.",
         None,
     ),
@@ -96,14 +96,14 @@ const TABLE: &[Row] = &[
     (
         "servers 5; at 1s crash 1",
         1001,
-        "Server 1 is down. A majority is left.",
+        "Server 1 is down. A majority remains.",
         "Server 2 leads, and writes go on. One more may fail.",
         Some("Restart server 1"),
     ),
     (
         "servers 5; at 1s crash 1; at 1s crash 3",
         1001,
-        "Two of five are down. A majority is left.",
+        "Two of five are down. A majority remains.",
         "Server 2 leads, and writes go on. If one more fails, nothing can be committed.",
         Some("Restart server 1"),
     ),
@@ -133,21 +133,21 @@ const TABLE: &[Row] = &[
     (
         "servers 5; at 1s crash leader",
         1001,
-        "The leader is down. Nobody has noticed.",
+        "The leader is down. No follower has noticed.",
         "When the others have heard nothing for an election timeout, one of them will ask",
         Some("Restart server 2"),
     ),
     (
         "servers 5; at 1s crash leader",
         1400,
-        "Server 2 is down. A majority is left.",
+        "Server 2 is down. A majority remains.",
         "Server 3 leads, and writes go on. One more may fail.",
         Some("Restart server 2"),
     ),
     (
         "servers 5; at 1s pause leader",
         1001,
-        "The leader is paused. Nobody has noticed.",
+        "The leader is paused. No follower has noticed.",
         "When the others have heard nothing",
         Some("Resume server 2"),
     ),
@@ -155,7 +155,7 @@ const TABLE: &[Row] = &[
     (
         "servers 5; log 1: 1 1 1; log 2: 1 1 1; log 3: 1 1 1; log 4: 1; log 5: 1",
         0,
-        "Nobody leads. An election decides.",
+        "There is no leader. An election will follow.",
         "Whoever gets three of five votes will lead. Servers 4 and 5 cannot win: others have \
          entries that they lack.",
         None,
@@ -171,14 +171,14 @@ const TABLE: &[Row] = &[
     (
         "servers 5; at 1s partition 1 2 | rest",
         1001,
-        "The leader is cut off. Nobody has noticed.",
-        "Two of five are cut off. A majority is left. When the others have heard nothing",
+        "The leader is cut off. No follower has noticed.",
+        "Two of five are cut off. A majority remains. When the others have heard nothing",
         Some("Reconnect all"),
     ),
     (
         "servers 5; at 1s partition 1 2 | rest",
         1800,
-        "Two of five are cut off. A majority is left.",
+        "Two of five are cut off. A majority remains.",
         "Server 3 leads, and writes go on. If one more fails, nothing can be committed. \
          Server 2 still takes itself for the leader, but can commit nothing.",
         Some("Reconnect all"),
@@ -193,7 +193,7 @@ const TABLE: &[Row] = &[
     (
         "servers 25; at 1s partition minority | rest",
         1001,
-        "Twelve of 25 are cut off. A majority is left.",
+        "Twelve of 25 are cut off. A majority remains.",
         "Server 24 leads, and writes go on. If one more fails",
         Some("Reconnect all"),
     ),
@@ -208,7 +208,7 @@ const TABLE: &[Row] = &[
     (
         "servers 5; at 1s cut leader -> 1",
         1001,
-        "Server 1 does not hear the leader. A majority is left.",
+        "Server 1 does not hear the leader. A majority remains.",
         "Server 2 leads, and writes go on. Server 1 will start elections, and each one unseats \
          the leader.",
         Some("Reconnect all"),
@@ -216,14 +216,14 @@ const TABLE: &[Row] = &[
     (
         "servers 5; option pre-vote on; at 1s cut leader -> 1",
         1001,
-        "Server 1 does not hear the leader. A majority is left.",
+        "Server 1 does not hear the leader. A majority remains.",
         "Server 2 leads, and writes go on. Server 1 would like an election; the others refuse",
         Some("Reconnect all"),
     ),
     (
         "servers 5; at 1s cut 1 -> leader",
         1001,
-        "The leader does not hear server 1. A majority is left.",
+        "The leader does not hear server 1. A majority remains.",
         "Server 2 leads, and writes go on. One more may fail.",
         Some("Reconnect all"),
     ),
@@ -238,7 +238,7 @@ const TABLE: &[Row] = &[
     (
         "servers 5; at 1s cut all -> all; at 1s restore all -> 4; at 1s restore 4 -> all",
         1001,
-        "The leader has no majority. An election decides.",
+        "The leader has no majority. An election will follow.",
         "Whoever gets three of five votes will lead. Only server 4 reaches enough others to win.",
         Some("Reconnect all"),
     ),
@@ -255,7 +255,7 @@ const TABLE: &[Row] = &[
     (
         "servers 5; at 1s disk leader stuck",
         1001,
-        "The disk of server 2 is stuck. A majority is left.",
+        "The disk of server 2 is stuck. A majority remains.",
         "Server 2 leads, and writes go on.",
         Some("Mend the disk of server 2"),
     ),
@@ -276,7 +276,7 @@ const TABLE: &[Row] = &[
     (
         "servers 5; at 1s wipe 1; at 1100ms restart 1",
         1500,
-        "Server 1 has lost what it knew. A majority is left.",
+        "Server 1 has lost what it knew. A majority remains.",
         "Server 2 leads, and writes go on.",
         Some("Let server 1 count again"),
     ),
@@ -446,8 +446,8 @@ fn an_undisturbed_cluster_has_two_sentences() {
     assert_eq!(
         said,
         [
-            "Nobody leads. An election decides.",
-            "Server 2 leads, and all is well."
+            "There is no leader. An election will follow.",
+            "Server 2 leads a healthy cluster."
         ]
     );
 }

@@ -1,4 +1,4 @@
-//! Seeds of our simulator, one after the other, as `raftworks explore --rule-off` plays
+//! Seeds of our simulator, one after the other, as `raftworks fuzz --disable-rule` plays
 //! them: 24 properties after every event, and a healed cluster must recover.
 
 use std::sync::Arc;

@@ -386,7 +386,7 @@ impl ConfigurationRule {
                 "it ends a joint configuration that is not committed"
             }
             ConfigurationRule::CountsWhenAppended => {
-                "it is the latest in the log, and the server goes by another one"
+                "it is the latest in the log, but the server uses a different one"
             }
         }
     }
@@ -413,9 +413,9 @@ impl SnapshotFault {
         match self {
             SnapshotFault::LastEntry => "no such entry is committed",
             SnapshotFault::Configuration => "its configuration is not the one at that entry",
-            SnapshotFault::State => "its state is not what the log up to there makes",
-            SnapshotFault::LowersIndices => "it takes the server back behind what it had applied",
-            SnapshotFault::Suffix => "the log that goes on after it is of another history",
+            SnapshotFault::State => "its state differs from the result of applying the log",
+            SnapshotFault::LowersIndices => "it rolls back entries that the server had applied",
+            SnapshotFault::Suffix => "the entries after it belong to a conflicting log",
         }
     }
 }

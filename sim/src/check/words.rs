@@ -69,8 +69,8 @@ fn elections(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             term,
         } => write!(
             f,
-            "the vote of server {voter} for server {candidate} in term {term} left before it \
-             was on the disk"
+            "server {voter} sent its vote for server {candidate} in term {term} before \
+             persisting it"
         ),
         Detail::VoteForOutdated {
             voter,
@@ -91,7 +91,7 @@ fn elections(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             write!(f, "server {leader} leads term {term} with ")?;
             let mut voters = (0..128_u32).filter(|place| votes >> place & 1 == 1);
             match voters.next() {
-                None => return f.write_str("no vote at all"),
+                None => return f.write_str("no votes"),
                 Some(first) => write!(f, "the votes of {}", first + 1)?,
             }
             voters.try_for_each(|place| write!(f, ", {}", place + 1))?;
@@ -101,14 +101,14 @@ fn elections(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             server,
             term,
             before,
-        } => write!(f, "server {server} is in term {term} after term {before}"),
+        } => write!(f, "server {server} moved to term {term} from term {before}"),
         Detail::TermNotDurable {
             server,
             term,
             durable,
         } => write!(
             f,
-            "server {server} speaks in term {term}, and its disk knows only term {durable}"
+            "server {server} sent a message in term {term} but has only persisted term {durable}"
         ),
         _ => Ok(()),
     }
@@ -130,8 +130,8 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             term,
         } => write!(
             f,
-            "server {server} has entry {index} of term {term}, as another server \
-             has, but their logs up to it differ"
+            "server {server} and another server both have entry {index} of term {term}, but \
+             their earlier entries differ"
         ),
         Detail::LeaderLacks {
             leader,
@@ -145,8 +145,8 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         ),
         Detail::CommittedTwice { index, term } => write!(
             f,
-            "entry {index} was committed in term {term}, but another entry had been \
-             committed there"
+            "entry {index} was committed in term {term}, but a different entry was already \
+             committed at that index"
         ),
         Detail::CommitUnjustified {
             server,
@@ -154,8 +154,8 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             committed,
         } => write!(
             f,
-            "server {server} takes entry {commit} for committed; what a quorum stored in its \
-             own term ends at entry {committed}, or is another log"
+            "server {server} considers entry {commit} committed, but the committed log ends at \
+             entry {committed} or differs from its log"
         ),
         Detail::GivenUp {
             server,
@@ -163,8 +163,8 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             last,
         } => write!(
             f,
-            "what was committed after entry {} is lost, up to entry {last}: server {server}, on \
-             which the members were forced, does not have it",
+            "committed entries after {} up to {last} are lost: the configuration was forced on \
+             server {server}, which does not have them",
             first.previous()
         ),
         Detail::CommittedRemoved {
@@ -174,8 +174,8 @@ fn logs(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             committed,
         } => write!(
             f,
-            "server {server} removed entry {index}; it knew entries up to {commit} to be \
-             committed, and they are up to {committed}"
+            "server {server} removed entry {index}; its commit index was {commit}, and entries \
+             up to {committed} are committed"
         ),
         Detail::IndicesOutOfOrder {
             server,
@@ -204,8 +204,8 @@ fn replication(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             claimed,
         } => write!(
             f,
-            "server {server} tells server {leader}, leader of term {term}, that it has \
-             everything up to entry {claimed}; its disk does not hold that"
+            "server {server} told server {leader}, leader of term {term}, that it has all \
+             entries up to {claimed}, but has not persisted them"
         ),
         Detail::MatchUntrue {
             leader,
@@ -214,8 +214,8 @@ fn replication(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             acknowledged,
         } => write!(
             f,
-            "leader {leader} counts server {follower} up to entry {match_index}, which \
-             truthfully acknowledged entries up to {acknowledged} in this term"
+            "leader {leader} has matchIndex {match_index} for server {follower}, which has only \
+             acknowledged entries up to {acknowledged} in this term"
         ),
         Detail::MatchWentBack {
             leader,
@@ -224,7 +224,8 @@ fn replication(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             to,
         } => write!(
             f,
-            "what leader {leader} knows server {follower} to have went back from {from} to {to}"
+            "the matchIndex that leader {leader} keeps for server {follower} decreased from \
+             {from} to {to}"
         ),
         Detail::NextOutOfRange {
             leader,
@@ -234,8 +235,8 @@ fn replication(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             last,
         } => write!(
             f,
-            "leader {leader}, whose log ends at {last}, would send server {follower} entry \
-             {next_index} next, and knows it to have entries up to {match_index}"
+            "leader {leader}, whose log ends at {last}, has nextIndex {next_index} and \
+             matchIndex {match_index} for server {follower}"
         ),
         Detail::AppendFromStranger { server, term } => write!(
             f,
@@ -290,12 +291,11 @@ fn clients(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     match detail {
         Detail::AppliedDifferently { server, index } => write!(
             f,
-            "server {server} applied another entry {index} than a server before it"
+            "server {server} applied a different entry at index {index} than another server did"
         ),
         Detail::StatesDiffer { server, index } => write!(
             f,
-            "the state machine of server {server} is another one after entry {index} than that \
-             of a server before it"
+            "the state machine of server {server} differs from another server's after entry {index}"
         ),
         Detail::AppliedOutOfTurn {
             server,
@@ -320,13 +320,13 @@ fn clients(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             index,
         } => write!(
             f,
-            "command {sequence} of client {}, repeated in entry {index}, got another answer than \
-             the first time",
+            "command {sequence} of client {}, repeated in entry {index}, got a different \
+             response than the first time",
             client.0
         ),
         Detail::AnsweredWithoutEffect { client, sequence } => write!(
             f,
-            "client {} was told that its command {sequence} is done, and no entry did it",
+            "client {} was told that its command {sequence} succeeded, but no entry applied it",
             client.0
         ),
         Detail::WriteOutOfOrder {
@@ -337,7 +337,7 @@ fn clients(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         } => write!(
             f,
             "command {sequence} of client {} took effect in entry {index}, although entry \
-             {after} had been answered before it was asked for",
+             {after} was acknowledged before the command was sent",
             client.0
         ),
         Detail::WrongAnswer {
@@ -346,14 +346,14 @@ fn clients(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             index,
         } => write!(
             f,
-            "client {} was told something else about its operation {sequence} than the \
-             log says at entry {index}",
+            "the response to client {} for operation {sequence} contradicts the log at entry \
+             {index}",
             client.0
         ),
         Detail::NoOrder { client, sequence } => write!(
             f,
-            "no order of the operations on the key explains all answers since client {} \
-             was answered about its operation {sequence}",
+            "the key's history is not linearizable once client {} receives the response to \
+             operation {sequence}",
             client.0
         ),
         Detail::StaleRead {
@@ -363,7 +363,7 @@ fn clients(detail: &Detail, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         } => write!(
             f,
             "client {} read the state after entry {applied}, although entry {missed}, \
-             which changed the key, had been answered before it asked",
+             which changed the key, was acknowledged before the read began",
             client.0
         ),
         _ => Ok(()),

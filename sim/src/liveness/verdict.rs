@@ -36,10 +36,10 @@ pub const DEMANDS: [Demand; 5] = [
 impl fmt::Display for Demand {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Demand::Leader => "a leader acknowledged by the core",
-            Demand::StableLeader => "a leader that goes on leading",
-            Demand::Answers => "answers to clients",
-            Demand::Convergence => "one state in the whole core",
+            Demand::Leader => "a leader acknowledged by the healed quorum",
+            Demand::StableLeader => "a stable leader",
+            Demand::Answers => "responses to clients",
+            Demand::Convergence => "the same state on all healed servers",
             Demand::LeavesJoint => "no joint configuration",
         })
     }
@@ -164,7 +164,7 @@ impl fmt::Display for Verdict {
             Us(self.since.0)
         )?;
         match self.missed() {
-            None if !self.promised => f.write_str("nothing is promised with these settings"),
+            None if !self.promised => f.write_str("these settings do not guarantee recovery"),
             None => f.write_str("they recovered"),
             Some(failed) => {
                 write!(f, "missing: {}: ", failed.demand)?;

@@ -313,7 +313,7 @@ impl Display for Hindrance {
             Hindrance::Down(id) => write!(f, "server {id} is down"),
             Hindrance::Paused(id) => write!(f, "server {id} is paused"),
             Hindrance::Leads(id) => {
-                write!(f, "server {id} leads, and waits for no election timeout")
+                write!(f, "server {id} is the leader and has no election timer")
             }
             Hindrance::Promised(id) => write!(
                 f,
@@ -326,14 +326,14 @@ impl Display for Hindrance {
             Hindrance::NoLink(id) => write!(f, "server {id} has no link to itself"),
             Hindrance::TooFewMayLead => write!(
                 f,
-                "those who may lead are no quorum, so healing them promises nothing"
+                "the servers that may lead do not form a quorum, so recovery is not guaranteed"
             ),
             Hindrance::MayNotLead(id) => {
                 write!(f, "server {id} may not lead, and starts no election")
             }
             Hindrance::NoCopy(id) => write!(f, "there is no copy of the disk of server {id}"),
-            Hindrance::NothingAsked => f.write_str("your client waits for no answer"),
-            Hindrance::NoSuchMessage => f.write_str("there is no such message to do it with"),
+            Hindrance::NothingAsked => f.write_str("your client has no pending request"),
+            Hindrance::NoSuchMessage => f.write_str("there is no matching message"),
             Hindrance::NotSigned => f.write_str("no administrator has signed it"),
         }
     }
@@ -342,20 +342,23 @@ impl Display for Hindrance {
 impl Display for Skipped {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Skipped::Nobody(who) => write!(f, "no server is meant by \u{201c}{who}\u{201d} now"),
+            Skipped::Nobody(who) => {
+                write!(f, "\u{201c}{who}\u{201d} matches no server at this time")
+            }
             Skipped::Several(who) => write!(
                 f,
                 "\u{201c}{who}\u{201d} means several servers now, and members change one by one"
             ),
             Skipped::NoSuchServer(id) => write!(f, "there is no server {id}"),
             Skipped::NoSuchMessage(id) => write!(f, "there is no message {id} on its way"),
-            Skipped::NothingToDo => f.write_str("it is so already"),
+            Skipped::NothingToDo => f.write_str("the action would change nothing"),
             Skipped::NotPossible(obstacle) => obstacle.fmt(f),
             Skipped::Unreadable(id) => write!(
                 f,
-                "the disk of server {id} has a record that fails its checksum: it must not start from it"
+                "the disk of server {id} has a record that fails its checksum: it must not start \
+                 from it"
             ),
-            Skipped::ClientBusy => f.write_str("too many requests wait already"),
+            Skipped::ClientBusy => f.write_str("too many requests are pending"),
             Skipped::Refused(refusal) => refusal.fmt(f),
         }
     }

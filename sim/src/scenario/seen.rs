@@ -70,10 +70,10 @@ impl fmt::Display for Seen {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Seen::At(time, instead) => write!(f, "at {}: {instead}", Us(time.0)),
-            Seen::ToTheEnd(instead) => write!(f, "to the end: {instead}"),
+            Seen::ToTheEnd(instead) => write!(f, "at the end: {instead}"),
             Seen::TooShort(end) => {
                 let end = Us(end.0);
-                write!(f, "the run ended after {end}, before this was certain")
+                write!(f, "the run ended at {end}, before the result was known")
             }
         }
     }
@@ -82,17 +82,20 @@ impl fmt::Display for Seen {
 impl fmt::Display for Instead {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Instead::Leader(Some(leader)) => write!(f, "server {leader} leads"),
-            Instead::Leader(None) => f.write_str("nobody leads"),
+            Instead::Leader(Some(leader)) => write!(f, "server {leader} is the leader"),
+            Instead::Leader(None) => f.write_str("there is no leader"),
             Instead::Servers(servers) => list(f, servers, one_server),
             Instead::Leaderless(servers) => {
-                f.write_str("nobody leads; ")?;
+                f.write_str("there is no leader; ")?;
                 list(f, servers, one_server)
             }
             Instead::Answer(Some(answer)) => f.write_str(answer),
             Instead::Answer(None) => f.write_str("no answer"),
             Instead::Wrote(write) => {
-                write!(f, "the last answer was to a write, {write}, and to no read")
+                write!(
+                    f,
+                    "the last response was to a write, {write}, not to a read"
+                )
             }
             Instead::Violations(violations) if violations.is_empty() => f.write_str("no violation"),
             Instead::Violations(violations) => list(f, violations, |f, one| one.fmt(f)),

@@ -72,21 +72,21 @@ impl Claim {
     pub fn needs(self) -> &'static str {
         match self {
             Claim::ElectionSafety => "roles and terms",
-            Claim::ElectedByMajority => "who votes, and for whom, from the start of a server on",
+            Claim::ElectedByMajority => "every voter's votes since it started",
             Claim::OneVote => "votes and terms",
-            Claim::TermsGrow => "terms, more than one of a server",
-            Claim::LeaderAppendOnly => "leaders' logs, or where they end, more than once",
-            Claim::LogMatching => "terms of entries that follow one another",
+            Claim::TermsGrow => "two observations of a server's term",
+            Claim::LeaderAppendOnly => "two observations of a leader's log or last index",
+            Claim::LogMatching => "the terms of consecutive entries",
             Claim::LeaderCompleteness => {
-                "terms of committed entries, and logs of leaders of later terms"
+                "the terms of committed entries and the logs of later leaders"
             }
             Claim::CommittedByMajority => {
-                "what leaders commit, and how far the logs of the voters go, from their start on"
+                "a leader's commit index and every voter's log since it started"
             }
-            Claim::CommitsAgree => "terms of entries that two servers call committed",
-            Claim::CommitGrows => "what a server calls committed, more than once",
-            Claim::IndicesInOrder => "what is committed and where logs end, or what is applied",
-            Claim::StateMachineSafety => "what two servers applied",
+            Claim::CommitsAgree => "the term of an entry committed on two servers",
+            Claim::CommitGrows => "two observations of a server's commit index",
+            Claim::IndicesInOrder => "a commit index with a last index or last applied index",
+            Claim::StateMachineSafety => "the entries applied by two servers",
         }
     }
 }
@@ -143,17 +143,17 @@ impl fmt::Display for Judgement {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = self.claim.name();
         match &self.verdict {
-            Verdict::Held { looks: 1 } => write!(f, "{name}: held, looked at once"),
-            Verdict::Held { looks } => write!(f, "{name}: held, looked at {looks} times"),
+            Verdict::Held { looks: 1 } => write!(f, "{name}: passed (1 check)"),
+            Verdict::Held { looks } => write!(f, "{name}: passed ({looks} checks)"),
             Verdict::Violated { breaches } => {
                 write!(f, "{name}: violated")?;
                 let mut breaches = breaches.iter();
                 breaches.try_for_each(|b| write!(f, "\n    line {}: {}", b.line, b.detail))
             }
-            Verdict::NotJudged if self.untold.is_some() => write!(f, "{name}: not judged"),
+            Verdict::NotJudged if self.untold.is_some() => write!(f, "{name}: not checked"),
             Verdict::NotJudged => {
                 let needs = self.claim.needs();
-                write!(f, "{name}: not judged, the trace would have to say {needs}")
+                write!(f, "{name}: not checked (needs {needs})")
             }
         }?;
         let Some(untold) = &self.untold else {
@@ -164,10 +164,10 @@ impl fmt::Display for Judgement {
             line,
             missing,
         } = untold;
-        write!(f, "\n    line {line}: cannot be told, {missing}")?;
+        write!(f, "\n    line {line}: inconclusive: {missing}")?;
         match times {
             1 => Ok(()),
-            _ => write!(f, " (the first of {times} times)"),
+            _ => write!(f, " (first of {times} occurrences)"),
         }
     }
 }

@@ -182,16 +182,20 @@ impl fmt::Display for Missing {
         match self {
             Missing::Votes { server, term, of } => {
                 let of = of.join(", ");
-                write!(f, "it is not said whether {of} voted for {server} in term {term}")
+                write!(
+                    f,
+                    "the trace does not show whether {of} voted for {server} in term {term}"
+                )
             }
             Missing::Entry { index, of } => {
                 let of = of.join(", ");
-                write!(f, "it is not said whether {of} had entry {index}")
+                write!(f, "the trace does not show whether {of} had entry {index}")
             }
             Missing::Order => f.write_str(
-                "the majority shows only in later lines, and without times nobody knows what came first",
+                "the majority only appears in later lines, and without timestamps the order is \
+                 unknown",
             ),
-            Missing::Members => f.write_str("it is not said who votes"),
+            Missing::Members => f.write_str("the trace does not list the voters"),
         }
     }
 }
@@ -224,7 +228,8 @@ impl fmt::Display for Evidence {
                 voters,
             } => write!(
                 f,
-                "server {server} commits entry {index}, which is missing at {} ({} of {voters} voters)",
+                "server {server} commits entry {index}, which is missing on {} ({} of {voters} \
+                 voters)",
                 without.join(", "),
                 without.len()
             ),
@@ -235,7 +240,7 @@ impl fmt::Display for Evidence {
                 second,
             } => write!(
                 f,
-                "server {server} votes for {second} in term {term}, and voted for {first}"
+                "server {server} votes for {second} in term {term} after voting for {first}"
             ),
             Evidence::OlderTerm {
                 server,
@@ -269,8 +274,8 @@ impl fmt::Display for Evidence {
                 in_term,
             } => write!(
                 f,
-                "server {server}, leader of term {term}, lacks entry {index}, which was called \
-                 committed in term {in_term}"
+                "server {server}, leader of term {term}, lacks entry {index}, which was reported \
+                 as committed in term {in_term}"
             ),
             Evidence::CommitsDiffer {
                 server,
@@ -280,8 +285,8 @@ impl fmt::Display for Evidence {
                 other_term,
             } => write!(
                 f,
-                "server {server} calls entry {index} of term {term} committed, server {other} the \
-                 one of term {other_term}"
+                "server {server} commits entry {index} of term {term}, but server {other} \
+                 committed one of term {other_term}"
             ),
             Evidence::CommitFell {
                 server,
@@ -297,7 +302,7 @@ impl fmt::Display for Evidence {
                 last,
             } => write!(
                 f,
-                "server {server} calls entry {commit} committed, but ends at {last}"
+                "server {server} has commit index {commit}, but its log ends at {last}"
             ),
             Evidence::AppliedNotCommitted {
                 server,
@@ -305,7 +310,7 @@ impl fmt::Display for Evidence {
                 commit,
             } => write!(
                 f,
-                "server {server} applied entry {applied}, and calls {commit} committed"
+                "server {server} applied entry {applied}, but its commit index is {commit}"
             ),
             Evidence::AppliedFell {
                 server,
@@ -313,7 +318,7 @@ impl fmt::Display for Evidence {
                 applied,
             } => write!(
                 f,
-                "server {server} applied entry {before}, and {applied} after that"
+                "server {server} applied entry {before} and then entry {applied}"
             ),
             Evidence::AppliedDiffer {
                 server,
@@ -321,7 +326,7 @@ impl fmt::Display for Evidence {
                 other,
             } => write!(
                 f,
-                "server {server} applied another entry {index} than server {other}"
+                "server {server} applied a different entry at index {index} than server {other}"
             ),
         }
     }

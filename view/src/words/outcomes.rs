@@ -46,47 +46,47 @@ mod tests {
         for (what, english, german) in [
             (
                 Seen::At(Time(1_500_000), Instead::Leader(None)),
-                "at 1500ms: nobody leads",
+                "at 1500ms: there is no leader",
                 "bei 1,500 s: niemand führt",
             ),
             (
                 Seen::TooShort(Time(1_500_000)),
-                "the run ended after 1500ms, before this was certain",
+                "the run ended at 1500ms, before the result was known",
                 "der Lauf endete nach 1,500 s, bevor dies sicher war",
             ),
             (
                 Seen::ToTheEnd(Instead::Happened(1)),
-                "to the end: it happened once",
+                "at the end: it happened once",
                 "bis zum Ende: es geschah 1-mal",
             ),
             (
                 Seen::ToTheEnd(Instead::Violations(Vec::new())),
-                "to the end: no violation",
+                "at the end: no violation",
                 "bis zum Ende: keine Verletzung",
             ),
             (
                 Seen::ToTheEnd(Instead::Answer(None)),
-                "to the end: no answer",
+                "at the end: no answer",
                 "bis zum Ende: keine Antwort",
             ),
             (
                 with_states(State::Committed(Index(4))),
-                "to the end: server 1: committed 4; server 2: down",
+                "at the end: server 1: committed 4; server 2: down",
                 "bis zum Ende: Server 1: committet bis 4; Server 2: aus",
             ),
             (
                 with_states(State::Log(position, Index(6))),
-                "to the end: server 1: log to 7 of term 3, applied 6; server 2: down",
+                "at the end: server 1: log to 7 of term 3, applied 6; server 2: down",
                 "bis zum Ende: Server 1: Log bis 7 aus Term 3, angewendet bis 6; Server 2: aus",
             ),
             (
                 with_states(State::Terms(vec![Term(1), Term(3)])),
-                "to the end: server 1: log 1 3; server 2: down",
+                "at the end: server 1: log 1 3; server 2: down",
                 "bis zum Ende: Server 1: Log 1 3; Server 2: aus",
             ),
             (
                 with_states(State::Voters(vec![ServerId(1), ServerId(3)], Stage::Joint)),
-                "to the end: server 1: voters 1 3, joint; server 2: down",
+                "at the end: server 1: voters 1 3, joint; server 2: down",
                 "bis zum Ende: Server 1: Wähler: Server 1 und 3, gemeinsam; Server 2: aus",
             ),
         ] {

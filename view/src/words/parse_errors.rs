@@ -66,8 +66,7 @@ mod tests {
             (mistake(&error), in_german(|| mistake(&error)))
         };
         let (english, german) = said("servers 3\nat 1s crsh leader\n");
-        let expected =
-            "line 2, column 7: expected something to do, found “crsh”; did you mean “crash”?";
+        let expected = "line 2, column 7: expected an action or a caption, found “crsh”; did you mean “crash”?";
         assert_eq!(english, expected);
         let expected = "Zeile 2, Spalte 7: erwartet: etwas, das zu tun ist; gefunden: „crsh“; ist „crash“ gemeint?";
         assert_eq!(german, expected);

@@ -80,42 +80,43 @@ impl Problem {
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Problem::Empty => f.write_str("expected a trace, and the file is empty"),
-            Problem::LineTooLong => f.write_str("the line has more than a mebibyte"),
-            Problem::TooManyLines => write!(f, "a trace has at most {MAX_LINES} lines"),
-            Problem::TooDeep => f.write_str("it nests too deeply"),
-            Problem::NotJson { said, .. } => write!(f, "it is not JSON: {said}"),
-            Problem::NoObject => f.write_str("expected an object"),
-            Problem::Lacks(name @ ("until_us" | "state.term")) => {
-                write!(f, "expected \u{201c}{name}\u{201d}")
-            }
-            Problem::Lacks(name) => write!(f, "expected a \u{201c}{name}\u{201d}"),
+            Problem::Empty => f.write_str("the trace is empty"),
+            Problem::LineTooLong => f.write_str("the line is longer than 1 MiB"),
+            Problem::TooManyLines => write!(f, "the trace has more than {MAX_LINES} lines"),
+            Problem::TooDeep => f.write_str("the JSON is nested too deeply"),
+            Problem::NotJson { said, .. } => write!(f, "invalid JSON: {said}"),
+            Problem::NoObject => f.write_str("expected a JSON object"),
+            Problem::Lacks(name) => write!(f, "missing field \u{201c}{name}\u{201d}"),
             Problem::Odd { name, found } => {
                 let expected = expected(name);
                 write!(
                     f,
-                    "expected {expected} as \u{201c}{name}\u{201d}, found {found}"
+                    "expected {expected} for \u{201c}{name}\u{201d}, found {found}"
                 )
             }
             Problem::NoRole(role) => write!(
                 f,
-                "\u{201c}{role}\u{201d} is no role: expected StateFollower, StatePreCandidate, \
+                "\u{201c}{role}\u{201d} is not a role: expected StateFollower, StatePreCandidate, \
                  StateCandidate or StateLeader"
             ),
             Problem::NeitherEventNorEnd => {
                 f.write_str("expected an \u{201c}event\u{201d} or the \u{201c}end\u{201d}")
             }
-            Problem::AfterEnd => f.write_str("nothing follows the end of a trace"),
-            Problem::OtherProgram => f.write_str("this is a trace of another program"),
+            Problem::AfterEnd => f.write_str("unexpected line after the end of the trace"),
+            Problem::OtherProgram => f.write_str("the header names a format other than raftworks"),
             Problem::OtherVersion(version) => write!(
                 f,
-                "this is version {version} of the format, and this program reads version {VERSION}"
+                "unsupported trace version {version} (expected {VERSION})"
             ),
-            Problem::Scenario(error) => write!(f, "in its scenario: {error}"),
-            Problem::TooManyActions => write!(f, "a trace has at most {MAX_ACTIONS} actions"),
-            Problem::ActionsNoText => f.write_str("expected words as \u{201c}actions\u{201d}"),
-            Problem::Action(error) => write!(f, "in its actions: {error}"),
-            Problem::SeedNoDigits => f.write_str("expected digits as \u{201c}seed\u{201d}"),
+            Problem::Scenario(error) => write!(f, "invalid scenario in the trace header: {error}"),
+            Problem::TooManyActions => write!(f, "the trace has more than {MAX_ACTIONS} actions"),
+            Problem::ActionsNoText => {
+                f.write_str("expected an array of strings for \u{201c}actions\u{201d}")
+            }
+            Problem::Action(error) => write!(f, "invalid action in the trace header: {error}"),
+            Problem::SeedNoDigits => {
+                f.write_str("expected a string of digits for \u{201c}seed\u{201d}")
+            }
         }
     }
 }

@@ -49,7 +49,7 @@ pub struct Difference {
 /// How a line differs from what was expected.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Differs {
-    /// It is not there: the trace breaks off before its end.
+    /// It is not there: the trace is truncated.
     BreaksOff,
     /// The run is over, and the trace has another event.
     RunIsOver,
@@ -69,9 +69,9 @@ pub enum Differs {
 impl fmt::Display for Differs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Differs::BreaksOff => f.write_str("the trace breaks off before its end"),
-            Differs::RunIsOver => f.write_str("when it is repeated, the run is over here"),
-            Differs::EventFollows => f.write_str("when it is repeated, another event follows here"),
+            Differs::BreaksOff => f.write_str("the trace is truncated"),
+            Differs::RunIsOver => f.write_str("the replay ends here, but the trace continues"),
+            Differs::EventFollows => f.write_str("the trace ends here, but the replay continues"),
             Differs::Value {
                 path,
                 found,
@@ -82,7 +82,7 @@ impl fmt::Display for Differs {
                     text.to_owned()
                 };
                 let (found, expected) = (or_nothing(found), or_nothing(expected));
-                write!(f, "{path} is {found}, and {expected} was expected")
+                write!(f, "{path} is {found}, expected {expected}")
             }
         }
     }
@@ -112,19 +112,19 @@ impl fmt::Display for Replay {
         } = self;
         writeln!(f, "{title}, seed {seed}")?;
         match &self.difference {
-            None => writeln!(f, "replayed: all {events} events are the same"),
+            None => writeln!(f, "replay: all {events} events match"),
             Some(Difference { line, what }) => {
                 writeln!(
                     f,
-                    "replayed: line {line} differs, after {events} events: {what}"
+                    "replay: line {line} differs after {events} matching events: {what}"
                 )?;
                 if self.same_engine {
                     return Ok(());
                 }
                 writeln!(
                     f,
-                    "the program that wrote it behaved otherwise than this one, so it can be \
-                     read and judged, but not repeated"
+                    "the trace was written by a different simulator version, so it can be \
+                     checked but not replayed"
                 )
             }
         }

@@ -26,10 +26,10 @@ pub(in crate::words) const EDITOR: Editor = Editor {
     hint: "Ein Szenario sagt, was der Cluster ist, was ihm geschieht und was herauskommen muss. Dieses ändern, ein anderes einfügen oder eine Datei wählen.",
     help: [
         (
-            "write-a-scenario.html",
+            "book/write-a-scenario.html",
             "Sechs Schritte zu einem Szenario (englisch).",
         ),
-        ("scenarios.html", "Alle Wörter der Sprache (englisch)."),
+        ("book/scenarios.html", "Alle Wörter der Sprache (englisch)."),
     ],
     my_run: "Der gezeigte Lauf:",
     field: "Der Text des Szenarios",
@@ -332,7 +332,7 @@ fn missing(missing: &Missing) -> String {
 pub(in crate::words) const TRACES: Traces = Traces {
     title: "Traces",
     hint: "Ein Trace ist ein aufgeschriebener Lauf, eine Zeile JSON für jeden Schritt. Einer von dieser Seite oder von raftworks trace wird wiederholt und Zeile für Zeile verglichen. Einer von etcd/raft oder von irgendeinem Programm, das Beobachtungen schreibt, wird gezeigt und beurteilt, soweit er genug sagt.",
-    help: ("trace.html", "Was in einem Trace steht (englisch)."),
+    help: ("book/trace.html", "Was in einem Trace steht (englisch)."),
     choose: "Datei wählen…",
     drop: "oder eine hier ablegen.",
     paste: "Oder einen Trace einfügen",
@@ -425,10 +425,10 @@ pub(in crate::words) const TRACES: Traces = Traces {
     seen: |evidence| evidence_in(&EVIDENCE, evidence),
     wrong: text("Zeile {0}: {1}"),
     too_large: text(
-        "Diese Datei hat {0} MiB, die Seite liest höchstens {1}. Die Kommandozeile liest größere: raftworks import.",
+        "Diese Datei hat {0} MiB, die Seite liest höchstens {1}. Die Kommandozeile liest größere: raftworks check-trace.",
     ),
     too_many: text(
-        "Dieser Trace hat mehr als {0} Beobachtungen, so viele zeigt die Seite nicht. Die Kommandozeile beurteilt ihn: raftworks import.",
+        "Dieser Trace hat mehr als {0} Beobachtungen, so viele zeigt die Seite nicht. Die Kommandozeile beurteilt ihn: raftworks check-trace.",
     ),
     nothing_said: "Keine Zeile dieses Traces sagt etwas über einen Server.",
     unreadable: "Diese Datei ist nicht lesbar.",

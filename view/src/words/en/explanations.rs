@@ -52,7 +52,7 @@ pub(in crate::words) const WHY: Why = Why {
         "",
     ),
     no_leader: line(
-        "Nobody leads, so that nothing can be committed.",
+        "There is no leader, so nothing can be committed.",
         "leader election",
         "§5.2",
     ),
