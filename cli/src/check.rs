@@ -1,5 +1,4 @@
-//! `raftworks check`: says everything that is wrong with scenario files, without
-//! running them.
+//! `raftworks check`: reports every error in scenario files without running them.
 
 use std::path::PathBuf;
 
@@ -8,21 +7,20 @@ use raftworks_sim::Scenario;
 use raftworks_sim::scenario::ParseError;
 use serde::Serialize;
 
-use crate::exit::{GOOD, UNREADABLE, complain, say};
+use crate::exit::{self, ERROR, SUCCESS, print_json, verdict};
 use crate::input;
 
-/// What to look at.
 #[derive(Args)]
 pub(crate) struct CheckArguments {
-    /// Scenario files (see docs/scenarios.md).
+    /// Scenario files, or - for standard input
     #[arg(required = true)]
     files: Vec<PathBuf>,
-    /// Print what was found as JSON (see docs/cli.md).
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }
 
-/// What is wrong with one file.
+/// The result for one file, as `--json` prints it.
 #[derive(Serialize)]
 struct FileReport {
     file: String,
@@ -41,7 +39,6 @@ struct ErrorReport {
     nearest: Option<String>,
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &CheckArguments) -> Result<u8, String> {
     let mut reports = Vec::new();
     for path in &arguments.files {
@@ -49,7 +46,7 @@ pub(crate) fn run(arguments: &CheckArguments) -> Result<u8, String> {
         let errors = match input::scenario_text(path) {
             Err(message) => {
                 if !arguments.json {
-                    complain(&message);
+                    exit::error(&message);
                 }
                 vec![ErrorReport::of_file(message)]
             }
@@ -59,7 +56,7 @@ pub(crate) fn run(arguments: &CheckArguments) -> Result<u8, String> {
                     let shown = errors
                         .iter()
                         .map(|error| input::point_at(path, &text, error));
-                    shown.for_each(|message| complain(&message));
+                    shown.for_each(|message| exit::error(&(message + "\n")));
                 }
                 errors.into_iter().map(ErrorReport::from).collect()
             }
@@ -69,16 +66,21 @@ pub(crate) fn run(arguments: &CheckArguments) -> Result<u8, String> {
     }
     let count: usize = reports.iter().map(|report| report.errors.len()).sum();
     if arguments.json {
-        let text = serde_json::to_string_pretty(&reports).unwrap_or_default();
-        say(&(text + "\n"))?;
+        print_json(&reports)?;
+    } else if count == 0 {
+        verdict(
+            true,
+            &format!("{}, no errors", counted(reports.len(), "file")),
+        )?;
     } else {
-        let files = counted(reports.len(), "file");
-        say(&format!("{files}, {}\n", counted(count, "error")))?;
+        let invalid = reports.iter().filter(|report| !report.ok).count();
+        let (errors, files) = (counted(count, "error"), counted(invalid, "file"));
+        verdict(false, &format!("{errors} in {files}"))?;
     }
-    Ok(if count == 0 { GOOD } else { UNREADABLE })
+    Ok(if count == 0 { SUCCESS } else { ERROR })
 }
 
-/// A number and a noun that fits it.
+/// Formats a count with a regular noun: `1 file`, `2 files`.
 pub(crate) fn counted(count: usize, noun: &str) -> String {
     let ending = if count == 1 { "" } else { "s" };
     format!("{count} {noun}{ending}")

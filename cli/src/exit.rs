@@ -1,42 +1,101 @@
-//! What a command comes to, as other programs see it.
+//! Exit codes, and the only functions that write to standard output and standard error.
+//!
+//! Scenarios, links, traces and file names are untrusted, so all text is escaped here before it
+//! can reach a terminal.
+//!
+//! A command returns `Result<u8, String>`: its exit code, or an error message without the
+//! `error: ` prefix.
 
-use std::io::{self, Write as _};
+use std::io::{self, BufWriter, IsTerminal as _, Write};
 use std::process::ExitCode;
 
-/// Everything is as it should be.
-pub(crate) const GOOD: u8 = 0;
-/// An expectation did not come out, a property was violated, or a file is not
-/// as it should be.
-pub(crate) const NOT_SO: u8 = 1;
-/// The input could not be read, or the output not be written.
-pub(crate) const UNREADABLE: u8 = 2;
+use raftworks_view::escape;
+use serde::Serialize;
 
-/// What `--help` says about it.
-pub(crate) const HELP: &str = "Exit codes: 0 all is well; 1 it is not, see what is printed; \
-                               2 the input could not be read.";
+/// The command succeeded.
+pub(crate) const SUCCESS: u8 = 0;
+/// A check failed, such as an expectation or a safety property.
+pub(crate) const FAILURE: u8 = 1;
+/// The arguments or the input are invalid, or an I/O error occurred.
+pub(crate) const ERROR: u8 = 2;
 
-/// The code of a command's outcome; what could not be done is said.
-pub(crate) fn code(outcome: Result<u8, String>) -> ExitCode {
-    match outcome {
-        Ok(code) => ExitCode::from(code),
-        Err(message) => {
-            complain(&message);
-            ExitCode::from(UNREADABLE)
-        }
+/// Converts a command's result to an exit code, printing the error if there is one.
+pub(crate) fn code(result: Result<u8, String>) -> ExitCode {
+    ExitCode::from(result.unwrap_or_else(|message| {
+        error(&message);
+        ERROR
+    }))
+}
+
+/// Returns [`SUCCESS`] or [`FAILURE`].
+pub(crate) fn success_if(passed: bool) -> u8 {
+    if passed { SUCCESS } else { FAILURE }
+}
+
+/// Prints the last line of a check, `PASSED: …` or `FAILED: …`, and returns the matching exit code.
+pub(crate) fn verdict(passed: bool, summary: &str) -> Result<u8, String> {
+    let word = if passed { "PASSED" } else { "FAILED" };
+    print(&format!("{word}: {summary}\n"))?;
+    Ok(success_if(passed))
+}
+
+/// Prints human-readable text to standard output.
+pub(crate) fn print(text: &str) -> Result<(), String> {
+    write_stdout(&escape::terminal(text))
+}
+
+/// Prints data, such as a scenario, a trace or an SVG, to standard output. A pipe or a file
+/// receives it unchanged; a terminal receives it escaped.
+pub(crate) fn print_data(data: &str) -> Result<(), String> {
+    if io::stdout().is_terminal() {
+        print(data)
+    } else {
+        write_stdout(data)
     }
 }
 
-/// A line on standard error. Whoever closed it does not want to know.
-pub(crate) fn complain(message: &str) {
-    let _ = writeln!(io::stderr().lock(), "{message}");
+/// Like [`print_data`], for data that `write` produces piece by piece.
+pub(crate) fn stream_data(
+    write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+) -> Result<(), String> {
+    let mut out = BufWriter::new(io::stdout().lock());
+    let result = if io::stdout().is_terminal() {
+        write(&mut Escaped(&mut out))
+    } else {
+        write(&mut out)
+    };
+    ignore_closed_pipe(result.and_then(|()| out.flush()))
 }
 
-/// Text on standard output. Whoever reads may stop reading: that is no failure
-/// of ours. What cannot be written for another reason was not done.
-pub(crate) fn say(text: &str) -> Result<(), String> {
+/// Prints a value to standard output as indented JSON.
+pub(crate) fn print_json(value: &impl Serialize) -> Result<(), String> {
+    let json = serde_json::to_string_pretty(value).map_err(|error| error.to_string())?;
+    print_data(&(json + "\n"))
+}
+
+/// Prints `error: …` to standard error.
+pub(crate) fn error(message: &str) {
+    status(&format!("error: {message}"));
+}
+
+/// Prints `warning: …` to standard error.
+pub(crate) fn warning(message: &str) {
+    status(&format!("warning: {message}"));
+}
+
+/// Prints a line to standard error. Write errors are ignored: there is nowhere to report them.
+pub(crate) fn status(line: &str) {
+    let _ = writeln!(io::stderr().lock(), "{}", escape::terminal(line));
+}
+
+fn write_stdout(text: &str) -> Result<(), String> {
     let mut out = io::stdout().lock();
-    let written = out.write_all(text.as_bytes()).and_then(|()| out.flush());
-    match written {
+    ignore_closed_pipe(out.write_all(text.as_bytes()).and_then(|()| out.flush()))
+}
+
+/// A closed pipe, as in `raftworks trace … | head`, is not an error.
+fn ignore_closed_pipe(result: io::Result<()>) -> Result<(), String> {
+    match result {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
             Err(format!("cannot write to standard output: {error}"))
         }
@@ -44,7 +103,17 @@ pub(crate) fn say(text: &str) -> Result<(), String> {
     }
 }
 
-/// The code for yes and no.
-pub(crate) fn good_if(good: bool) -> u8 {
-    if good { GOOD } else { NOT_SO }
+/// A writer that escapes text for a terminal. Each write must consist of whole characters.
+struct Escaped<W>(W);
+
+impl<W: Write> Write for Escaped<W> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let text = String::from_utf8_lossy(bytes);
+        self.0.write_all(escape::terminal(&text).as_bytes())?;
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.0.flush()
+    }
 }

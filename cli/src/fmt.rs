@@ -1,4 +1,4 @@
-//! `raftworks fmt`: scenario files in their canonical form.
+//! `raftworks fmt`: formats scenario files.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -7,96 +7,98 @@ use clap::Args;
 use raftworks_sim::scenario;
 
 use crate::check::counted;
-use crate::exit::{GOOD, NOT_SO, UNREADABLE, complain, good_if, say};
+use crate::exit::{self, ERROR, SUCCESS, print, print_data, verdict};
 use crate::input::{self, STANDARD_INPUT, cannot};
 
-/// What to tidy.
 #[derive(Args)]
 pub(crate) struct FmtArguments {
-    /// Scenario files; each is rewritten when it is not in its canonical form.
+    /// Scenario files to format in place
     #[arg(required_unless_present = "stdin", conflicts_with = "stdin")]
     files: Vec<PathBuf>,
-    /// Change nothing, and name the files that would change: exit code 1.
+    /// Change nothing, and fail if a file needs formatting
     #[arg(long)]
     check: bool,
-    /// Read the text from standard input and print its canonical form.
+    /// Format standard input to standard output
     #[arg(long)]
     stdin: bool,
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &FmtArguments) -> Result<u8, String> {
-    if arguments.stdin || arguments.files == [Path::new(STANDARD_INPUT)] {
-        return tidy_stdin(arguments.check);
+    let stdin = [PathBuf::from(STANDARD_INPUT)];
+    let files = if arguments.stdin {
+        &stdin[..]
+    } else {
+        &arguments.files
+    };
+    if files == stdin && !arguments.check {
+        print_data(&formatted(&stdin[0], &input::text(&stdin[0])?)?)?;
+        return Ok(SUCCESS);
     }
-    let mut code = GOOD;
-    let mut changed = 0;
-    for path in &arguments.files {
-        match tidy(path, arguments.check) {
+    let verb = if arguments.check {
+        "would reformat"
+    } else {
+        "reformatted"
+    };
+    let (mut changed, mut invalid) = (0, 0);
+    for path in files {
+        match format_file(path, arguments.check) {
             Ok(false) => {}
             Ok(true) => {
                 changed += 1;
-                let verb = if arguments.check {
-                    "would change"
-                } else {
-                    "changed"
-                };
-                say(&format!("{verb} {}\n", path.display()))?;
-                code = code.max(if arguments.check { NOT_SO } else { GOOD });
+                print(&format!("{verb} {}\n", input::name(path)))?;
             }
             Err(message) => {
-                complain(&message);
-                code = UNREADABLE;
+                invalid += 1;
+                exit::error(&message);
             }
         }
     }
-    let files = counted(arguments.files.len(), "file");
-    say(&format!("{files}, {changed} not in canonical form\n"))?;
-    Ok(code)
-}
-
-fn tidy_stdin(check: bool) -> Result<u8, String> {
-    let text = input::text(Path::new(STANDARD_INPUT))?;
-    let tidied = canonical(Path::new("standard input"), &text)?;
-    if check {
-        return Ok(good_if(tidied == text));
+    let total = counted(files.len(), "file");
+    if invalid > 0 {
+        verdict(
+            false,
+            &format!("{invalid} of {total} could not be formatted"),
+        )?;
+        Ok(ERROR)
+    } else if changed == 0 {
+        verdict(true, &format!("{total} already formatted"))
+    } else if arguments.check {
+        verdict(false, &format!("{changed} of {total} not formatted"))
+    } else {
+        verdict(true, &format!("{changed} of {total} reformatted"))
     }
-    say(&tidied)?;
-    Ok(GOOD)
 }
 
-/// Whether the file was not in its canonical form; now it is, unless it is only
-/// looked at.
-fn tidy(path: &Path, check: bool) -> Result<bool, String> {
+/// Returns whether the file needed formatting, and rewrites it unless `check` is set.
+fn format_file(path: &Path, check: bool) -> Result<bool, String> {
     let text = input::text(path)?;
-    let tidied = canonical(path, &text)?;
-    if tidied == text {
+    let formatted = formatted(path, &text)?;
+    if formatted == text {
         return Ok(false);
     }
     if !check {
-        write_in_place(path, &tidied).map_err(|error| cannot("write", path, &error))?;
+        write_in_place(path, &formatted).map_err(|error| cannot("write", path, &error))?;
     }
     Ok(true)
 }
 
-fn canonical(path: &Path, text: &str) -> Result<String, String> {
+fn formatted(path: &Path, text: &str) -> Result<String, String> {
     scenario::format(text).map_err(|error| input::point_at(path, text, &error))
 }
 
-/// Writes beside the file first: whatever happens, one of the two is whole.
+/// Replaces a file atomically, by writing a temporary file next to it and renaming that.
 fn write_in_place(path: &Path, text: &str) -> io::Result<()> {
-    // A link keeps pointing to the file that it points to.
+    // Follow symbolic links instead of replacing them.
     let path = path.canonicalize()?;
     let mut name = path.file_name().unwrap_or_default().to_owned();
     name.push(".new");
-    let beside = path.with_file_name(name);
-    let written = std::fs::write(&beside, text)
+    let temporary = path.with_file_name(name);
+    let written = std::fs::write(&temporary, text)
         .and_then(|()| std::fs::metadata(&path))
-        .and_then(|file| std::fs::set_permissions(&beside, file.permissions()))
-        .and_then(|()| std::fs::rename(&beside, &path));
-    // Half of a file helps nobody.
+        .and_then(|file| std::fs::set_permissions(&temporary, file.permissions()))
+        .and_then(|()| std::fs::rename(&temporary, &path));
     if written.is_err() {
-        let _ = std::fs::remove_file(&beside);
+        let _ = std::fs::remove_file(&temporary);
     }
     written
 }

@@ -1,8 +1,7 @@
-//! `raftworks explore`: many seeds on all cores, in chunks that can be spread over
-//! machines, stopped, resumed and merged.
+//! `raftworks fuzz`: runs many seeds in parallel. Results are written in chunks, so a campaign
+//! can be split across machines, interrupted, resumed and merged.
 //!
-//! What one seed is, and what comes of it, is in `examine`; the lines that are
-//! written in `record`; the threads in `work`.
+//! `examine` runs one seed, `record` defines the result format, and `work` manages the threads.
 
 pub(crate) mod examine;
 pub(crate) mod record;
@@ -18,7 +17,8 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_sim::shrink::Target;
 
-use crate::exit::{complain, good_if, say};
+use crate::check::counted;
+use crate::exit::{print, print_json, status, success_if, verdict};
 use crate::input::cannot;
 use crate::lines::LineWriter;
 use crate::shrink;
@@ -26,41 +26,43 @@ use examine::{Failure, Source};
 use record::Sum;
 use seeds::{Seeds, parse_seeds};
 
-/// Which seeds to explore, of what, and how.
 #[derive(Args)]
-pub(crate) struct ExploreArguments {
-    /// Explore the seeds of this scenario instead of a swarm.
+pub(crate) struct FuzzArguments {
+    /// Scenario to run with each seed [default: a random scenario per seed]
     file: Option<PathBuf>,
-    /// The seeds: from the first one up to, and without, the second: 0..1000.
-    #[arg(long, value_name = "A..B", value_parser = parse_seeds)]
+    /// Seed range, end exclusive, e.g. 0..1000
+    #[arg(long, value_name = "RANGE", value_parser = parse_seeds)]
     seeds: Seeds,
     #[command(flatten)]
     what: examine::WhatArguments,
-    /// How many threads; as many as there are cores, if nothing is said.
+    /// Number of threads [default: one per CPU core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     threads: Option<u16>,
-    /// How many seeds make a line, and are lost at most when a machine is.
+    /// Number of seeds per unit of work and per line of --json-lines
     #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u64).range(1..))]
     chunk: u64,
-    /// Write a line per chunk to this file (see docs/cli.md).
-    #[arg(long, value_name = "FILE.jsonl")]
+    /// Write results to a JSON Lines file, for merge and --resume
+    #[arg(long, value_name = "FILE")]
     json_lines: Option<PathBuf>,
-    /// Go on with that file: explore only what it lacks.
+    /// Skip the seeds that are already in the --json-lines file
     #[arg(long, requires = "json_lines")]
     resume: bool,
-    /// Make the first failure of each kind small, and write it into this folder.
-    #[arg(long, value_name = "FOLDER")]
+    /// Shrink the first failure of each kind and save it in this directory
+    #[arg(long, value_name = "DIR")]
     shrink: Option<PathBuf>,
-    /// Print what came out as JSON (see docs/cli.md).
+    /// Print how often each message, fault and check occurred
+    #[arg(long)]
+    coverage: bool,
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }
 
-/// Runs the command.
-pub(crate) fn run(arguments: &ExploreArguments) -> Result<u8, String> {
+pub(crate) fn run(arguments: &FuzzArguments) -> Result<u8, String> {
     let source = Arc::new(arguments.what.source(arguments.file.as_deref())?);
     let mut sum = Sum::default();
-    if let (true, Some(path)) = (arguments.resume, &arguments.json_lines) {
+    let results = arguments.json_lines.as_ref();
+    if let Some(path) = results.filter(|path| arguments.resume && path.exists()) {
         for record in record::read(path)? {
             sum.add(&record, &path.display().to_string())?;
         }
@@ -87,9 +89,7 @@ pub(crate) fn run(arguments: &ExploreArguments) -> Result<u8, String> {
             Ok(())
         }
         work::News::Done(record) => {
-            bar.set_message(failures_in_words(
-                sum.failures.len() + record.failures.len(),
-            ));
+            bar.set_message(failure_count(sum.failures.len() + record.failures.len()));
             if let Some(lines) = &mut lines {
                 lines.write(&record.to_json())?;
             }
@@ -97,34 +97,36 @@ pub(crate) fn run(arguments: &ExploreArguments) -> Result<u8, String> {
         }
     })?;
     bar.finish_and_clear();
-    let elapsed = start.elapsed();
-    if let Some(folder) = &arguments.shrink {
-        shrink_all(&source, &sum.failures, folder, &stop)?;
-    }
     let rate = Rate {
         seeds: sum.seeds - known,
         events: sum.events - before,
-        elapsed,
+        elapsed: start.elapsed(),
         threads,
     };
-    say(&if arguments.json {
-        sum.to_json(&arguments.seeds)
-    } else {
-        format!("{}{}", sum.to_words(&arguments.seeds), rate.to_words())
-    })?;
-    Ok(good_if(sum.failures.is_empty()))
+    if !arguments.json {
+        print(&(sum.to_text(arguments.seeds, arguments.coverage) + &rate.to_text()))?;
+    }
+    if let Some(folder) = &arguments.shrink {
+        shrink_all(&source, &sum.failures, folder, &stop)?;
+    }
+    let passed = sum.failing == 0;
+    if arguments.json {
+        print_json(&sum.to_json(arguments.seeds, passed, arguments.coverage))?;
+        return Ok(success_if(passed));
+    }
+    verdict(passed, &sum.summary(arguments.seeds))
 }
 
-/// How many threads work at the same time.
+/// Returns the number of CPU cores.
 pub(crate) fn cores() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
 }
 
-/// Ctrl-C asks for an end with what there is; a second one does not wait.
+/// Returns a flag that the first Ctrl-C sets. A second Ctrl-C exits immediately.
 pub(crate) fn stop_at_interrupt() -> Arc<AtomicBool> {
     let stop = Arc::new(AtomicBool::new(false));
     let seen = Arc::clone(&stop);
-    // Where no handler can be installed, Ctrl-C ends the program as ever.
+    // If the handler cannot be installed, Ctrl-C keeps its default behavior.
     let _ = ctrlc::set_handler(move || {
         if seen.swap(true, Ordering::Relaxed) {
             std::process::exit(130);
@@ -133,24 +135,24 @@ pub(crate) fn stop_at_interrupt() -> Arc<AtomicBool> {
     stop
 }
 
-/// A bar on standard error; `indicatif` draws none where that is no terminal.
+/// Creates a progress bar, which is hidden unless standard error is a terminal.
 pub(crate) fn bar(runs: u64, known: u64) -> ProgressBar {
-    let style = "{bar:30} {pos}/{len} runs, {per_sec}, {eta} to go {msg}";
+    let style = "{bar:30} {pos}/{len} runs, {per_sec}, {eta} left {msg}";
     let style = ProgressStyle::with_template(style);
     let bar = ProgressBar::new(runs).with_position(known);
     bar.reset_eta();
     bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
 }
 
-fn failures_in_words(count: usize) -> String {
+fn failure_count(count: usize) -> String {
     if count == 0 {
         String::new()
     } else {
-        crate::check::counted(count, "failure")
+        counted(count, "failure")
     }
 }
 
-/// Makes the first failure of each kind small, so that it goes on failing in that.
+/// Shrinks the first failure of each kind and writes the scenarios to `folder`.
 fn shrink_all(
     source: &Source,
     failures: &[Failure],
@@ -177,12 +179,12 @@ fn shrink_all(
         let path = folder.join(format!("{kind}-{}.raft", failure.seed));
         std::fs::write(&path, small.text()).map_err(|error| cannot("write", &path, &error))?;
         let summary = small.summary().replace('\n', "\n    ");
-        complain(&format!("{}\n    {summary}", path.display()));
+        status(&format!("wrote {}\n    {summary}", path.display()));
     }
     Ok(())
 }
 
-/// How fast it was.
+/// The throughput of this invocation.
 struct Rate {
     seeds: u64,
     events: u64,
@@ -191,14 +193,14 @@ struct Rate {
 }
 
 impl Rate {
-    fn to_words(&self) -> String {
+    fn to_text(&self) -> String {
         let ms = self.elapsed.as_millis().max(1) as u64;
         let per_second = |count: u64| count.saturating_mul(1000) / ms;
         format!(
-            "{} seeds and {} events per second on {}, {}.{} s\n",
+            "{} seeds/s, {} events/s on {}, {}.{} s elapsed\n",
             per_second(self.seeds),
             per_second(self.events),
-            crate::check::counted(self.threads, "thread"),
+            counted(self.threads, "thread"),
             ms / 1000,
             ms % 1000 / 100
         )

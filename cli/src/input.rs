@@ -1,7 +1,5 @@
-//! Reading what several commands take, scenario files first, and saying what is wrong with one that
-//! cannot be read.
+//! Reads scenario files, and parses arguments that several commands share.
 
-use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
@@ -10,20 +8,17 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use raftworks_sim::scenario::{MAX_TEXT_BYTES, ParseError};
 use raftworks_sim::{PROTECTIONS, Protection, Scenario};
 
-/// The longest part of a line that is shown with an error, in characters.
-const MAX_SHOWN_CHARS: usize = 100;
-/// What of it stands before the place, at most.
-const MAX_SHOWN_BEFORE_CHARS: usize = 60;
+use crate::diagnostic::{self, with_help};
 
-/// The name that stands for standard input, where a file is expected.
+/// The file name that selects standard input.
 pub(crate) const STANDARD_INPUT: &str = "-";
 
-/// Reads a scenario, or says why not.
+/// Reads and parses a scenario file.
 pub(crate) fn scenario(path: &Path) -> Result<Scenario, String> {
     Ok(scenario_with_text(path)?.0)
 }
 
-/// Reads a scenario and its text, or says why not.
+/// Reads and parses a scenario file, and also returns its text.
 pub(crate) fn scenario_with_text(path: &Path) -> Result<(Scenario, String), String> {
     let text = scenario_text(path)?;
     match Scenario::parse(&text) {
@@ -32,46 +27,54 @@ pub(crate) fn scenario_with_text(path: &Path) -> Result<(Scenario, String), Stri
     }
 }
 
-/// Reads the text of a scenario, which says something.
+/// Reads a scenario file, which must contain more than comments.
 pub(crate) fn scenario_text(path: &Path) -> Result<String, String> {
     let text = text(path)?;
     let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
     if lines.all(|line| line.is_empty() || line.starts_with('#')) {
-        let path = path.display();
-        return Err(format!(
-            "{path}: expected a scenario, and there is none in it"
+        return Err(with_help(
+            &format!("{} contains no scenario", name(path)),
+            "the smallest scenario is one line, such as \"servers 3\"",
         ));
     }
     Ok(text)
 }
 
-/// Reads a text, or says why not.
+/// Reads a UTF-8 file, or standard input for `-`, up to the size limit for scenarios.
 pub(crate) fn text(path: &Path) -> Result<String, String> {
     if path == Path::new(STANDARD_INPUT) {
-        return text_of(io::stdin().lock(), "standard input");
+        return read_limited(io::stdin().lock(), &name(path));
     }
-    let name = path.display().to_string();
     let file = File::open(path).map_err(|error| cannot("read", path, &error))?;
-    text_of(file, &name)
+    read_limited(file, &name(path))
 }
 
-/// Reads a scenario's text from anywhere.
-fn text_of(source: impl Read, name: &str) -> Result<String, String> {
-    // Files without end exist; a scenario has one.
-    let most = MAX_TEXT_BYTES as u64 + 1;
+/// Returns the name of an input file as it appears in messages.
+pub(crate) fn name(path: &Path) -> String {
+    if path == Path::new(STANDARD_INPUT) {
+        "<stdin>".to_owned()
+    } else {
+        path.display().to_string()
+    }
+}
+
+fn read_limited(source: impl Read, name: &str) -> Result<String, String> {
+    // The source may be endless, like /dev/zero.
     let mut bytes = Vec::new();
-    let read = source.take(most).read_to_end(&mut bytes);
+    let read = source
+        .take(MAX_TEXT_BYTES as u64 + 1)
+        .read_to_end(&mut bytes);
     read.map_err(|error| format!("cannot read {name}: {error}"))?;
     if bytes.len() > MAX_TEXT_BYTES {
         return Err(format!(
-            "cannot read {name}: a scenario has at most {MAX_TEXT_BYTES} bytes"
+            "cannot read {name}: the file exceeds the limit of {MAX_TEXT_BYTES} bytes"
         ));
     }
     String::from_utf8(bytes)
-        .map_err(|error| format!("cannot read {name}: it is not UTF-8 text: {error}"))
+        .map_err(|error| format!("cannot read {name}: the file is not UTF-8 text ({error})"))
 }
 
-/// How messages are protected, by its name in scenarios.
+/// Parses a message protection by its name in the scenario language.
 pub(crate) fn protection() -> impl TypedValueParser<Value = Protection> {
     let names = PossibleValuesParser::new(PROTECTIONS.map(Protection::name));
     names.map(|name| {
@@ -80,33 +83,19 @@ pub(crate) fn protection() -> impl TypedValueParser<Value = Protection> {
     })
 }
 
-/// A number by which a text is known again (FNV-1a).
+/// Returns the FNV-1a hash of a text.
 pub(crate) fn fingerprint(text: &str) -> u64 {
     text.bytes().fold(0xCBF2_9CE4_8422_2325, |hash: u64, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01B3)
     })
 }
 
+/// Formats an I/O error, such as `cannot read a.raft: Permission denied`.
 pub(crate) fn cannot(verb: &str, path: &Path, error: &io::Error) -> String {
     format!("cannot {verb} {}: {error}", path.display())
 }
 
-/// The error with its place in the file, and the part of the line it is in.
+/// Formats a syntax error in the scenario file `path`.
 pub(crate) fn point_at(path: &Path, text: &str, error: &ParseError) -> String {
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let line = text.lines().nth(error.line as usize - 1);
-    let place = error.column as usize - 1;
-    let start = place.saturating_sub(MAX_SHOWN_BEFORE_CHARS);
-    // What steers a terminal is shown as a space.
-    let plain = |c: char| if c.is_control() { ' ' } else { c };
-    let shown = line.unwrap_or_default().chars().map(plain).skip(start);
-    let shown: String = shown.take(MAX_SHOWN_CHARS).collect();
-    let space = " ".repeat(place - start);
-    let message: String = error.to_string().chars().map(plain).collect();
-    let (line, column) = (error.line, error.column);
-    let mut out = String::new();
-    let _ = writeln!(out, "{}:{line}:{column}: {message}", path.display());
-    let _ = writeln!(out, "  {shown}");
-    let _ = write!(out, "  {space}^");
-    out
+    diagnostic::parse_error(&name(path), text, error)
 }

@@ -1,22 +1,26 @@
-//! The lines of a file, each bounded before it is decoded: how long it is, how
-//! deep it nests, and how many there are.
+//! Reads and writes JSON Lines files. The length, nesting depth and number of lines are checked
+//! before a line is decoded.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufRead as _, BufReader, Read, Write as _};
 use std::path::{Path, PathBuf};
 
-use raftworks_sim::trace::json::{MAX_LINE_BYTES, decode};
+use raftworks_sim::scenario::parse_run_action;
+use raftworks_sim::trace::json::{MAX_LINE_BYTES, Problem, decode};
 use serde_json::Value;
 
-use crate::input::{STANDARD_INPUT, cannot};
+use crate::diagnostic::{Diagnostic, parse_error, with_help};
+use crate::input::{self, STANDARD_INPUT, cannot};
+
+const ONE_OBJECT_PER_LINE: &str = "each line must be one JSON object";
 
 /// Reads a file of JSON lines.
 pub(crate) struct Lines {
     name: String,
     file: BufReader<Box<dyn Read>>,
     number: u64,
-    /// The line that was read last has no end.
-    cut: bool,
+    /// The line that was read last, with its newline if it has one.
+    last: Vec<u8>,
 }
 
 impl Lines {
@@ -28,27 +32,27 @@ impl Lines {
             Box::new(File::open(path).map_err(|error| cannot("read", path, &error))?)
         };
         Ok(Lines {
-            name: path.display().to_string(),
+            name: input::name(path),
             file: BufReader::new(file),
             number: 0,
-            cut: false,
+            last: Vec::new(),
         })
     }
 
-    /// The next line; nothing when the last one was cut off while it was written.
+    /// Decodes the next line. A truncated last line counts as the end of the file.
     pub(crate) fn next_or_cut(&mut self) -> Result<Option<Value>, String> {
         let next = self.next();
-        if next.is_err() && self.cut {
+        if next.is_err() && self.last.last().is_some_and(|byte| *byte != b'\n') {
             return Ok(None);
         }
         next
     }
 
-    /// The next line that is not empty.
+    /// Decodes the next line that is not blank.
     fn next(&mut self) -> Result<Option<Value>, String> {
         while let Some(bytes) = self.next_bytes()? {
             let value = decode(&bytes, self.number);
-            let value = value.map_err(|problem| self.error(&problem.to_string()))?;
+            let value = value.map_err(|problem| self.explain(&problem))?;
             if value.is_some() {
                 return Ok(value);
             }
@@ -56,7 +60,7 @@ impl Lines {
         Ok(None)
     }
 
-    /// The next line as it stands there, or the start of one that is too long.
+    /// Reads the next line, or only its start if it exceeds the length limit.
     pub(crate) fn next_bytes(&mut self) -> Result<Option<Vec<u8>>, String> {
         let mut bytes = Vec::new();
         let mut line = (&mut self.file).take(MAX_LINE_BYTES as u64 + 1);
@@ -66,45 +70,117 @@ impl Lines {
             return Ok(None);
         }
         self.number += 1;
-        self.cut = bytes.last() != Some(&b'\n');
+        self.last.clone_from(&bytes);
         Ok(Some(bytes))
     }
 
-    /// An error about the line that was read last.
-    pub(crate) fn error(&self, what: &str) -> String {
-        self.error_at(self.number, what)
+    /// Formats an error about the line that was read last.
+    pub(crate) fn error(&self, title: &str) -> String {
+        self.point_at(0, 1, title, None)
     }
 
-    /// An error about a line.
-    pub(crate) fn error_at(&self, line: u64, what: &str) -> String {
-        format!("{}:{line}: {what}", self.name)
+    /// Formats a problem with the line that was read last, marking its position where possible.
+    pub(crate) fn explain(&self, problem: &Problem) -> String {
+        let title = problem.to_string();
+        let header = || serde_json::from_slice::<Value>(&self.last).unwrap_or_default();
+        let field = |name: &str, title: &str, help: &str| {
+            let key = format!("\"{name}\"");
+            let line = String::from_utf8_lossy(&self.last);
+            let (byte, length) = line.find(&key).map_or((0, 1), |byte| (byte, key.len()));
+            self.point_at(byte, length, title, Some(help))
+        };
+        match problem {
+            Problem::Empty => with_help(&format!("{}: {title}", self.name), ONE_OBJECT_PER_LINE),
+            Problem::NotJson { column, said } => {
+                // serde_json appends the position, and reports column 0 after the newline.
+                let (reason, _) = said.rsplit_once(" at line ").unwrap_or((said, ""));
+                let byte = column.checked_sub(1).unwrap_or(self.last.len());
+                let title = format!("invalid JSON: {reason}");
+                self.point_at(byte, 1, &title, Some(ONE_OBJECT_PER_LINE))
+            }
+            Problem::Scenario(error) => {
+                let origin = format!("{} (scenario)", self.name);
+                parse_error(
+                    &origin,
+                    header()["scenario"].as_str().unwrap_or_default(),
+                    error,
+                )
+            }
+            Problem::Action(error) => {
+                let header = header();
+                let actions = header["actions"].as_array().into_iter().flatten();
+                let mut actions = actions.filter_map(Value::as_str);
+                let action = actions.find(|text| parse_run_action(text).is_err());
+                let origin = format!("{} (action)", self.name);
+                parse_error(&origin, action.unwrap_or_default(), error)
+            }
+            Problem::Odd { name, .. } => {
+                field(name, &format!("invalid value for \"{name}\""), &title)
+            }
+            Problem::SeedNoDigits => field("seed", "invalid value for \"seed\"", &title),
+            Problem::ActionsNoText => field("actions", "invalid value for \"actions\"", &title),
+            Problem::NoRole(_) => field("role", "invalid value for \"role\"", &title),
+            Problem::NoObject | Problem::LineTooLong => {
+                self.point_at(0, 1, &title, Some(ONE_OBJECT_PER_LINE))
+            }
+            _ => self.point_at(
+                0,
+                1,
+                &title,
+                Some("see \"Trace formats\" in the Raftworks book"),
+            ),
+        }
+    }
+
+    /// Formats an error with a marker of `length` characters that starts at `byte`.
+    fn point_at(&self, byte: usize, length: usize, title: &str, help: Option<&str>) -> String {
+        let line = String::from_utf8_lossy(&self.last);
+        let source = line.trim_end_matches(['\r', '\n']);
+        let diagnostic = Diagnostic {
+            title,
+            origin: &self.name,
+            line: self.number as usize,
+            source,
+            offset: source
+                .char_indices()
+                .take_while(|(at, _)| *at < byte)
+                .count(),
+            length,
+            label: None,
+            help,
+        };
+        diagnostic.render()
     }
 }
 
-/// Makes a file end with a whole line. One that was cut off, when a machine went away, is
-/// done again; whatever does not begin like a line of ours stays, and is an error.
-fn mend_end(path: &Path, file: &mut File) -> io::Result<()> {
+/// Prepares a file for appending: removes a last line that was truncated by a crash, or adds a
+/// missing newline. Fails if the last line does not look like JSON.
+fn repair_end(path: &Path, file: &mut File) -> io::Result<()> {
     let text = std::fs::read(path)?;
     let end = text.iter().rposition(|byte| *byte == b'\n');
     let end = end.map_or(0, |at| at + 1);
     match &text[end..] {
         [] => Ok(()),
         last if serde_json::from_slice::<Value>(last).is_ok() => file.write_all(b"\n"),
-        [b'{', ..] => file.set_len(end as u64),
+        // Windows cannot truncate a file through a handle that was opened for appending.
+        [b'{', ..] => OpenOptions::new()
+            .write(true)
+            .open(path)?
+            .set_len(end as u64),
         _ => Err(io::Error::other(
-            "its last line is none that was written here",
+            "the last line of the file is not a JSON object",
         )),
     }
 }
 
-/// A file to which lines are written as they come about.
+/// Writes a JSON Lines file.
 pub(crate) struct LineWriter {
     path: PathBuf,
     file: File,
 }
 
 impl LineWriter {
-    /// With `resume`, what is there stays.
+    /// Opens the file. Appends to it if `resume` is set, and truncates it otherwise.
     pub(crate) fn open(path: &Path, resume: bool) -> Result<LineWriter, String> {
         let open = || {
             let mut options = OpenOptions::new();
@@ -115,7 +191,7 @@ impl LineWriter {
                 .truncate(!resume);
             let mut file = options.open(path)?;
             if resume {
-                mend_end(path, &mut file)?;
+                repair_end(path, &mut file)?;
             }
             Ok(file)
         };
@@ -124,7 +200,7 @@ impl LineWriter {
         Ok(LineWriter { path, file })
     }
 
-    /// One line, at once: a machine that goes away loses no more than the next one.
+    /// Writes one line without buffering, so that a killed process keeps its earlier lines.
     pub(crate) fn write(&mut self, line: &Value) -> Result<(), String> {
         let written = self.file.write_all(format!("{line}\n").as_bytes());
         written.map_err(|error| cannot("write", &self.path, &error))

@@ -1,4 +1,4 @@
-//! `raftworks link`: the address of a moment, for the page and for whoever embeds it.
+//! `raftworks link`: prints a playground URL for a point in a run.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -7,42 +7,43 @@ use clap::Args;
 use raftworks_sim::Run;
 use raftworks_view::link::{self, Link, Source};
 
-use crate::exit::{GOOD, say};
+use crate::exit::{SUCCESS, print};
 use crate::input;
 use crate::moment::within;
 
-/// Which moment, and of which page.
 #[derive(Args)]
 pub(crate) struct LinkArguments {
-    /// The scenario file (see docs/scenarios.md).
+    /// Scenario file, or - for standard input
     file: PathBuf,
-    /// Another seed than the scenario's.
+    /// Random seed [default: the scenario's seed]
     #[arg(long)]
     seed: Option<u64>,
-    /// The moment: a time such as 1.2s, or how a sentence of the scenario begins.
-    #[arg(long, value_name = "MOMENT", default_value = "0s")]
+    /// Time such as 1.2s, or the first words of a caption
+    #[arg(long, value_name = "TIME", default_value = "0s")]
     at: String,
-    /// The address of the page. Without it, what stands behind that is printed, from the # on.
-    #[arg(long, value_name = "ADDRESS", default_value = "")]
-    page: String,
+    /// URL of the playground; if omitted, print only the URL fragment
+    #[arg(long, value_name = "URL", value_parser = parse_base_url)]
+    base_url: Option<String>,
 }
 
-/// Prints it.
+fn parse_base_url(url: &str) -> Result<String, String> {
+    if url.contains('#') {
+        return Err("expected a URL without a # fragment".to_owned());
+    }
+    Ok(url.to_owned())
+}
+
 pub(crate) fn run(arguments: &LinkArguments) -> Result<u8, String> {
     let (scenario, text) = input::scenario_with_text(&arguments.file)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let mut run = Run::new(Arc::new(scenario), seed);
-    if arguments.page.contains('#') {
-        return Err(
-            "--page: expected an address without a #: the moment stands behind it".to_owned(),
-        );
-    }
     let end = run.scenario().until;
     let at = within(&mut run, end, "at", &arguments.at)?;
     run.seek_time(at);
     let link = link::encode(&Link::to(&run, Source::of(text), at.0));
-    // A moment can be too far away for a link.
-    link::decode(&link).map_err(|error| format!("--at: {error}"))?;
-    say(&format!("{}#{link}\n", arguments.page))?;
-    Ok(GOOD)
+    // Links have limits, for example on the number of events before the playhead.
+    link::decode(&link).map_err(|error| format!("cannot create a link to this point: {error}"))?;
+    let base_url = arguments.base_url.as_deref().unwrap_or_default();
+    print(&format!("{base_url}#{link}\n"))?;
+    Ok(SUCCESS)
 }

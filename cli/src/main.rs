@@ -1,14 +1,15 @@
-//! `raftworks`: replays, checks, traces and searches scenarios, and says what
-//! came out.
+//! The `raftworks` command: runs, checks, fuzzes and traces Raft scenarios.
 //!
-//! This crate owns files, threads, progress bars, exit codes and what is printed.
-//! Everything about Raft is in `raftworks-sim`.
+//! This crate handles files, threads, progress bars, output and exit codes. The simulator itself
+//! is in `raftworks-sim`.
 
 mod check;
+mod check_trace;
+mod diagnostic;
 mod exit;
 mod explain;
-mod explore;
-mod import;
+mod fmt;
+mod fuzz;
 mod input;
 mod lab;
 mod lines;
@@ -16,14 +17,15 @@ mod link;
 mod mdbook;
 mod merge;
 mod moment;
-mod picture;
 mod played;
+mod render;
 mod report;
 mod run;
 mod shell;
 mod shrink;
 mod steps;
-mod tidy;
+#[cfg(test)]
+mod tests;
 mod trace;
 mod why;
 
@@ -35,9 +37,31 @@ use clap::{CommandFactory as _, Parser, Subcommand};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Replays Raft scenarios and checks what happens.
+const AFTER_HELP: &str = "\
+A scenario is a .raft file that describes a cluster, the faults to inject and
+the expected results. The same scenario and seed always produce the same run.
+
+Examples:
+  raftworks run --explain scenarios/leader-crash.raft
+  raftworks fuzz --seeds 0..1000
+  raftworks check-trace cluster.jsonl
+  raftworks plan quorum --voters 1..5
+
+Exit status:
+  0  Success
+  1  A check failed, such as an expectation or a safety property
+  2  Invalid arguments, invalid input or an I/O error";
+
+/// Builds the "Examples" section of a command's help. A test parses every example.
+macro_rules! examples {
+    ($($arguments:literal),+ $(,)?) => {
+        concat!("Examples:", $("\n  raftworks ", $arguments),+)
+    };
+}
+
+/// Deterministic simulator and test tool for the Raft consensus algorithm
 #[derive(Parser)]
-#[command(version, about, arg_required_else_help = true, after_help = exit::HELP)]
+#[command(name = "raftworks", version, arg_required_else_help = true, after_help = AFTER_HELP)]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
@@ -45,81 +69,155 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Run a scenario to its end, check every event, and judge its expectations.
-    ///
-    /// Exit code 0: every expectation came out and no property was violated.
-    /// 1: not so. 2: the input could not be read.
+    /// Run a scenario and check its expectations
+    #[command(after_help = examples!(
+        "run scenarios/leader-crash.raft",
+        "run --seed 7 --explain scenarios/leader-crash.raft",
+    ))]
     Run(run::RunArguments),
-    /// Say everything that is wrong with scenario files, without running them.
-    ///
-    /// Each error has its line, its column, what was expected there, and the
-    /// nearest word that would fit. Exit code 0: all can be read. 2: not so.
+    /// Check scenario files for errors without running them
+    #[command(after_help = examples!("check scenarios/*.raft"))]
     Check(check::CheckArguments),
-    /// Rewrite scenario files in their canonical form; comments stay.
-    ///
-    /// Exit code 0: done, or nothing to do. 1: with --check, some file would
-    /// change. 2: some file could not be read.
-    Fmt(tidy::FmtArguments),
-    /// Draw the cluster at a moment, or a stretch of its run that moves by itself, as one SVG
-    /// file for documents and slides.
-    Picture(picture::PictureArguments),
-    /// Print the share link of a moment: the page shows it, and `run --link` replays it.
-    Link(link::LinkArguments),
-    /// Let scenarios live in a book: mdBook calls this (see docs/embed-docs.md).
-    Mdbook(mdbook::MdbookArguments),
-    /// Write every event of a run: for `raftworks import`, or for other tools.
-    Trace(trace::TraceArguments),
-    /// Read a trace back: replay one of ours, judge one of another implementation.
-    ///
-    /// Exit code 0: it is true, and nothing in it is violated, as far as it can
-    /// be judged. 1: not so. 2: it could not be read.
-    Import(import::ImportArguments),
-    /// Run many seeds on all cores, and say what goes wrong in any of them.
-    ///
-    /// Exit code 0: nothing. 1: something. 2: a file could not be read or written.
-    Explore(explore::ExploreArguments),
-    /// Add up what several machines explored.
-    ///
-    /// Exit code 0: nothing went wrong, and no seed is missing. 1: not so. 2: a file
-    /// could not be read, or they do not belong together.
+    /// Format scenario files
+    #[command(after_help = examples!("fmt outage.raft", "fmt --check scenarios/*.raft"))]
+    Fmt(fmt::FmtArguments),
+    /// Search for bugs with randomized fault injection
+    #[command(after_help = examples!(
+        "fuzz --seeds 0..1000",
+        "fuzz --seeds 0..1000 scenarios/leader-crash.raft",
+        "fuzz --seeds 0..1000 --disable-rule one-vote --shrink failures",
+    ))]
+    Fuzz(fuzz::FuzzArguments),
+    /// Merge fuzz results from several machines
+    #[command(after_help = examples!("merge --seeds 0..2000 part-0.jsonl part-1.jsonl"))]
     Merge(merge::MergeArguments),
-    /// Make a scenario that violates a property as small as it gets.
-    ///
-    /// Exit code 0: done. 1: it violates nothing. 2: it could not be read.
+    /// Minimize a failing scenario
+    #[command(after_help = examples!("shrink failing.raft -o minimal.raft"))]
     Shrink(shrink::ShrinkArguments),
-    /// Ask a laboratory: how many servers may fail, how long is nobody leading?
-    #[command(subcommand)]
-    Lab(lab::Lab),
-    /// Print what a shell needs to complete this program's words.
-    ///
-    /// For bash: raftworks completions bash > ~/.local/share/bash-completion/completions/raftworks
+    /// Export a run as a trace (JSON Lines, etcd TLA+, ShiViz)
+    #[command(after_help = examples!(
+        "trace scenarios/leader-crash.raft -o run.jsonl",
+        "trace scenarios/leader-crash.raft --format shiviz",
+    ))]
+    #[expect(clippy::doc_markdown, reason = "help text is not Markdown")]
+    Trace(trace::TraceArguments),
+    /// Check a trace from any Raft implementation for violations
+    #[command(after_help = examples!("check-trace cluster.jsonl", "check-trace - < cluster.jsonl"))]
+    CheckTrace(check_trace::CheckTraceArguments),
+    /// Measure simulated failover time, latency or throughput
+    #[command(after_help = examples!(
+        "bench scenarios/leader-crash.raft --seeds 0..100",
+        "bench cluster.raft --metric latency --compare \"disk 5ms\"",
+        "bench --preset figure-16 -o figure-16.svg",
+    ))]
+    Bench(lab::bench::BenchArguments),
+    /// Find the best of several settings for a scenario
+    #[command(after_help = examples!(
+        "tune scenarios/leader-crash.raft --try \"option pre-vote on,off\"",
+    ))]
+    Tune(lab::tune::TuneArguments),
+    /// Find the maximum sustainable request rate
+    #[command(after_help = examples!("load-test cluster.raft --seeds 0..2"))]
+    LoadTest(lab::load::LoadArguments),
+    /// Plan quorums, election timeouts and leader placement
+    #[command(subcommand, after_help = examples!(
+        "plan quorum --voters 1..5",
+        "plan timeouts --round-trip 12ms",
+    ))]
+    Plan(Plan),
+    /// Simulate network and Byzantine attacks
+    #[command(after_help = examples!(
+        "attack",
+        "attack replay-heartbeat",
+        "attack double-vote --evidence evidence.json",
+    ))]
+    Attack(lab::threats::ThreatsArguments),
+    /// Compare Raft with CRDTs (eventual consistency)
+    #[command(after_help = examples!("crdt bank", "crdt likes --compare-sync"))]
+    Crdt(lab::worlds::WorldsArguments),
+    /// Render a run as a static or animated SVG
+    #[command(after_help = examples!(
+        "render scenarios/leader-crash.raft --at 1s -o crash.svg",
+        "render scenarios/leader-crash.raft --from 500ms --to 1s -o failover.svg",
+    ))]
+    Render(render::RenderArguments),
+    /// Print a playground URL for a point in a run
+    #[command(after_help = examples!(
+        "link scenarios/leader-crash.raft --at 1.2s --base-url http://127.0.0.1:8080/",
+    ))]
+    Link(link::LinkArguments),
+    /// Run as an mdBook preprocessor that embeds scenarios
+    #[command(after_help = mdbook::AFTER_HELP)]
+    Mdbook(mdbook::MdbookArguments),
+    /// Generate shell completions
+    #[command(after_help = examples!(
+        "completions bash > ~/.local/share/bash-completion/completions/raftworks",
+    ))]
     Completions(shell::CompletionsArguments),
-    /// Write the manual pages of this program into a folder.
+    /// Generate man pages
+    #[command(after_help = examples!("man ~/.local/share/man/man1"))]
     Man(shell::ManArguments),
+}
+
+#[derive(Subcommand)]
+enum Plan {
+    /// Compute fault tolerance and availability
+    #[command(after_help = examples!(
+        "plan quorum --voters 1..5",
+        "plan quorum --voters 1..3 --to 1..5",
+    ))]
+    Quorum(lab::quorum::QuorumArguments),
+    /// Recommend election timeouts for a network
+    #[command(after_help = examples!(
+        "plan timeouts --round-trip 12ms --disk 2ms",
+        "plan timeouts --round-trip 12ms --election-timeout 150ms..300ms",
+    ))]
+    Timeouts(lab::timeouts::TimeoutArguments),
+    /// Compare commit latency for each choice of leader
+    #[command(after_help = examples!("plan leader cluster.raft"))]
+    Leader(lab::leader::LeaderArguments),
 }
 
 fn main() -> ExitCode {
     let command = match Arguments::try_parse() {
         Ok(arguments) => arguments.command,
-        Err(error) if error.use_stderr() || std::io::stdout().is_terminal() => error.exit(),
-        // Help is output like any other: where it cannot be written, that is said.
-        Err(help) => return exit::code(exit::say(&help.to_string()).map(|()| exit::GOOD)),
+        Err(error) => return usage(&error),
     };
-    let outcome = match command {
+    exit::code(match command {
         Command::Run(arguments) => run::run(&arguments),
         Command::Check(arguments) => check::run(&arguments),
-        Command::Fmt(arguments) => tidy::run(&arguments),
-        Command::Picture(arguments) => picture::run(&arguments),
-        Command::Link(arguments) => link::run(&arguments),
-        Command::Mdbook(arguments) => mdbook::run(&arguments),
-        Command::Trace(arguments) => trace::run(&arguments),
-        Command::Import(arguments) => import::run(&arguments),
-        Command::Explore(arguments) => explore::run(&arguments),
+        Command::Fmt(arguments) => fmt::run(&arguments),
+        Command::Fuzz(arguments) => fuzz::run(&arguments),
         Command::Merge(arguments) => merge::run(&arguments),
         Command::Shrink(arguments) => shrink::run(&arguments),
-        Command::Lab(lab) => lab::run(&lab),
+        Command::Trace(arguments) => trace::run(&arguments),
+        Command::CheckTrace(arguments) => check_trace::run(&arguments),
+        Command::Bench(arguments) => lab::bench::run(&arguments),
+        Command::Tune(arguments) => lab::tune::run(&arguments),
+        Command::LoadTest(arguments) => lab::load::run(&arguments),
+        Command::Plan(Plan::Quorum(arguments)) => lab::quorum::run(&arguments),
+        Command::Plan(Plan::Timeouts(arguments)) => lab::timeouts::run(&arguments),
+        Command::Plan(Plan::Leader(arguments)) => lab::leader::run(&arguments),
+        Command::Attack(arguments) => lab::threats::run(&arguments),
+        Command::Crdt(arguments) => lab::worlds::run(&arguments),
+        Command::Render(arguments) => render::run(&arguments),
+        Command::Link(arguments) => link::run(&arguments),
+        Command::Mdbook(arguments) => mdbook::run(&arguments),
         Command::Completions(arguments) => shell::completions(Arguments::command(), &arguments),
         Command::Man(arguments) => shell::man(Arguments::command(), &arguments),
-    };
-    exit::code(outcome)
+    })
+}
+
+/// Prints a usage error, the help or the version.
+fn usage(error: &clap::Error) -> ExitCode {
+    if error.use_stderr() {
+        // Usage errors quote the arguments, so they need escaping like any other output.
+        exit::status(error.to_string().trim_end());
+        ExitCode::from(exit::ERROR)
+    } else if std::io::stdout().is_terminal() {
+        error.exit()
+    } else {
+        // Unlike clap, report write errors.
+        exit::code(exit::print(&error.to_string()).map(|()| exit::SUCCESS))
+    }
 }

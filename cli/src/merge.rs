@@ -1,49 +1,50 @@
-//! `raftworks merge`: adds up what several machines explored.
+//! `raftworks merge`: combines the results that `raftworks fuzz` wrote on several machines.
 
 use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::exit::{good_if, say};
-use crate::explore::record::{self, Sum};
-use crate::explore::seeds::{Seeds, parse_seeds};
+use crate::diagnostic::with_help;
+use crate::exit::{print, print_json, success_if, verdict};
+use crate::fuzz::record::{self, Sum};
+use crate::fuzz::seeds::{Seeds, parse_seeds};
 
-/// What to add up.
 #[derive(Args)]
 pub(crate) struct MergeArguments {
-    /// Files that `raftworks explore --json-lines` wrote.
+    /// Result files from raftworks fuzz --json-lines
     #[arg(required = true)]
     files: Vec<PathBuf>,
-    /// The seeds that must be there; what is missing makes the exit code 1.
-    #[arg(long, value_name = "A..B", value_parser = parse_seeds)]
+    /// Fail if any seed in this range is missing, e.g. 0..1000
+    #[arg(long, value_name = "RANGE", value_parser = parse_seeds)]
     seeds: Option<Seeds>,
-    /// Print what came out as JSON (see docs/cli.md).
+    /// Print how often each message, fault and check occurred
+    #[arg(long)]
+    coverage: bool,
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &MergeArguments) -> Result<u8, String> {
     let mut sum = Sum::default();
     for path in &arguments.files {
-        if !path.exists() {
-            return Err(format!("cannot read {}: it is not there", path.display()));
-        }
         for record in record::read(path)? {
             sum.add(&record, &path.display().to_string())?;
         }
     }
     let Some(span) = sum.span() else {
-        return Err("there is nothing to add up".to_owned());
+        return Err(with_help(
+            "the files contain no fuzz results",
+            "write results with raftworks fuzz --json-lines FILE",
+        ));
     };
-    let asked = arguments.seeds.unwrap_or(span);
-    say(&if arguments.json {
-        sum.to_json(&asked)
-    } else {
-        sum.to_words(&asked)
-    })?;
-    let complete = arguments
-        .seeds
-        .is_none_or(|asked| asked.without(&sum.ranges()).0.is_empty());
-    Ok(good_if(sum.failing == 0 && complete))
+    let range = arguments.seeds.unwrap_or(span);
+    let complete = arguments.seeds.is_none() || sum.missing(range).is_empty();
+    let passed = sum.failing == 0 && complete;
+    if arguments.json {
+        print_json(&sum.to_json(range, passed, arguments.coverage))?;
+        return Ok(success_if(passed));
+    }
+    print(&sum.to_text(range, arguments.coverage))?;
+    verdict(passed, &sum.summary(range))
 }

@@ -1,18 +1,17 @@
-//! Moments of a run as people say them: a time, or how a sentence of the scenario begins.
+//! Resolves a point in a run, given as a time or as the first words of a caption.
 
 use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};
 
-/// How many events are simulated at most to find a sentence.
-const MOST_EVENTS: u32 = 200_000;
+/// The maximum number of events to simulate while searching for a caption.
+const MAX_EVENTS: u32 = 200_000;
 
-/// A time, or when the scenario says a sentence that begins like this, from where the run
-/// stands.
+/// Parses a time, or advances the run to the next caption that starts with `words`.
 pub(crate) fn moment(run: &mut Run, words: &str) -> Result<Time, String> {
     if let Some(time) = parse_time(words) {
         return Ok(time);
     }
-    for _ in 0..MOST_EVENTS {
+    for _ in 0..MAX_EVENTS {
         let world = run.world();
         if world.caption().is_some_and(|it| it.text.starts_with(words)) {
             return Ok(world.now());
@@ -23,17 +22,17 @@ pub(crate) fn moment(run: &mut Run, words: &str) -> Result<Time, String> {
         }
     }
     Err(format!(
-        "expected a time such as 1.2s, or how a sentence begins that the scenario says from there on, found “{words}”"
+        "expected a time such as 1.2s or the first words of an upcoming caption, found \"{words}\""
     ))
 }
 
-/// The same for an option with this name. What comes after the end is refused.
+/// Like [`moment`], for the option `--name`. Rejects times after `end`.
 pub(crate) fn within(run: &mut Run, end: Time, name: &str, words: &str) -> Result<Time, String> {
     let found = moment(run, words).map_err(|error| format!("--{name}: {error}"))?;
     if found > end {
         let last = end.0 / 1_000;
         return Err(format!(
-            "--{name}: expected at most {last}ms, where the scenario ends, found {words}"
+            "--{name}: {words} is after the end of the scenario ({last}ms)"
         ));
     }
     Ok(found)

@@ -1,40 +1,41 @@
-//! What a command plays: a scenario file, or what a share link of the page says.
+//! The arguments that select a run: a scenario file and a seed, or a playground link.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
 use raftworks_sim::{Run, Time};
-use raftworks_view::{link, words};
+use raftworks_view::link::{self, LinkError, Wanted};
 
-use crate::exit::complain;
+use crate::diagnostic::{Diagnostic, parse_error, with_help};
+use crate::exit::warning;
 use crate::input;
 
-/// What is played.
+const COPY_AGAIN: &str = "copy the whole link from Share in the playground, and quote it";
+
 #[derive(Args)]
 pub(crate) struct Played {
-    /// The scenario file (see docs/scenarios.md).
+    /// Scenario file, or - for standard input
     #[arg(required_unless_present = "link")]
     file: Option<PathBuf>,
-    /// Another seed than the scenario's.
+    /// Random seed [default: the scenario's seed]
     #[arg(long)]
     seed: Option<u64>,
-    /// In place of a file, a link as Share copies it in the page: the same run, with everything that was done to the
-    /// cluster. Put it in quotation marks.
-    #[arg(long, conflicts_with_all = ["file", "seed"])]
+    /// Replay a playground link instead of a file
+    #[arg(long, value_name = "URL", conflicts_with_all = ["file", "seed"])]
     link: Option<String>,
 }
 
 impl Played {
-    /// The file, if it is one.
+    /// Returns the scenario file, unless the run comes from a link.
     pub(crate) fn file(&self) -> Option<&Path> {
         self.file.as_deref()
     }
 
-    /// The run at its beginning, and the moment to which a link leads.
+    /// Returns the run at its start and, for a link, the time that the link points to.
     pub(crate) fn open(&self) -> Result<(Run, Option<Time>), String> {
         if let Some(link) = &self.link {
-            return shared(link);
+            return open_link(link);
         }
         let file = self.file().unwrap_or(Path::new(input::STANDARD_INPUT));
         let scenario = Arc::new(input::scenario(file)?);
@@ -43,17 +44,83 @@ impl Played {
     }
 }
 
-/// What stands behind the `#`. Whoever sees something else than its author is told.
-fn shared(link: &str) -> Result<(Run, Option<Time>), String> {
-    let wrong = |error| format!("--link: {error}");
-    let (_, moment) = link.trim().split_once('#').ok_or_else(|| {
-        wrong("expected an address with a moment behind its #, as Share copies it".to_owned())
-    })?;
-    let link = link::decode(moment).map_err(|error| wrong(error.to_string()))?;
-    let run = link.run().map_err(|error| wrong(error.to_string()))?;
+/// Decodes a link, and warns if its run differs from the one that its author saw.
+fn open_link(url: &str) -> Result<(Run, Option<Time>), String> {
+    let url = url.trim();
+    let Some((_, fragment)) = url.split_once('#') else {
+        return Err(with_help("the link has no # fragment", COPY_AGAIN));
+    };
+    let explain = |error| link_error(url, fragment, &error);
+    let link = link::decode(fragment).map_err(explain)?;
+    let run = link.run().map_err(explain)?;
     if let Some(engine) = link.differs(&run) {
-        complain(&words::page().made_elsewhere.with([&engine]));
+        warning(&format!(
+            "this link was made with Raftworks {engine}, and the replay differs from the original run"
+        ));
     }
     let run = Run::replay(Arc::clone(run.scenario()), link.seed, link.actions);
     Ok((run, Some(Time(link.time_us))))
+}
+
+fn link_error(url: &str, fragment: &str, error: &LinkError) -> String {
+    let parameter = |name: &str, nth: usize| {
+        let pairs = form_urlencoded::parse(fragment.trim_start_matches('#').as_bytes());
+        let pair = pairs.filter(|(key, _)| key == name).nth(nth);
+        pair.map(|(_, value)| value.into_owned())
+            .unwrap_or_default()
+    };
+    // Marks the first parameter called `name`, or else the end of the link.
+    let point_at = |name: &str, title: &str, help: &str| {
+        let mut offset = url.chars().count() - fragment.chars().count();
+        let mut length = 0;
+        for pair in fragment.split('&') {
+            if pair.split('=').next() == Some(name) {
+                length = pair.chars().count();
+                break;
+            }
+            offset += pair.chars().count() + 1;
+        }
+        let diagnostic = Diagnostic {
+            title,
+            origin: "--link",
+            line: 1,
+            source: url,
+            offset,
+            length,
+            label: None,
+            help: Some(help),
+        };
+        diagnostic.render()
+    };
+    match error {
+        LinkError::BadText(error) => parse_error("--link (scenario)", &parameter("text", 0), error),
+        LinkError::BadAction { number, error } => {
+            let origin = format!("--link (action {number})");
+            parse_error(&origin, &parameter("do", number - 1), error)
+        }
+        LinkError::BadPart { name, expected, .. } => {
+            let help = match expected {
+                Wanted::Scenario => "expected the name of a built-in scenario".to_owned(),
+                Wanted::NumberBetween(min, max) => format!("expected a number from {min} to {max}"),
+                Wanted::ActionsInOrder => "actions must be ordered by event number".to_owned(),
+                _ => error.to_string(),
+            };
+            point_at(name, &format!("invalid link parameter \"{name}\""), &help)
+        }
+        LinkError::UnknownVersion { version } => point_at(
+            "v",
+            &format!("unsupported link version \"{version}\""),
+            &format!("the latest supported version is {}", link::VERSION),
+        ),
+        LinkError::Missing { name } => point_at(
+            name,
+            &format!("missing link parameter \"{name}\""),
+            COPY_AGAIN,
+        ),
+        LinkError::CutOff => point_at("digest", "the link is truncated", COPY_AGAIN),
+        LinkError::TooLong { .. } => format!("the link is longer than {} bytes", link::MAX_BYTES),
+        LinkError::TooManyActions => {
+            format!("the link has more than {} actions", link::MAX_ACTIONS)
+        }
+    }
 }

@@ -1,12 +1,13 @@
-//! What came out of a run, for people and for programs.
+//! Formats the result of `raftworks run` as text or JSON.
 
 use std::fmt::Write as _;
 
-use raftworks_sim::liveness::{self, NAME};
+use raftworks_sim::liveness::NAME;
 use raftworks_sim::report::{
     LinearizabilityReport, OperationReport, ServerReport, ViolationReport, role_name,
 };
 use raftworks_sim::{Protection, Rule, World};
+use raftworks_view::words::time;
 use serde::Serialize;
 
 use crate::check::counted;
@@ -15,7 +16,7 @@ use crate::run::Outcome;
 use crate::steps::{self, SkippedStep};
 use crate::why::why;
 
-/// The outcome as JSON. The names are documented in `docs/json.md` and stable.
+/// The output of `--json`. The fields are documented in `docs/json.md`.
 #[derive(Serialize)]
 struct Report<'a> {
     scenario: &'a str,
@@ -31,7 +32,7 @@ struct Report<'a> {
     finding: Option<String>,
     recovery: Option<Recovered>,
     expectations: Vec<Expected<'a>>,
-    /// Only where somebody taps links, or messages are protected.
+    /// Present only if links are tapped or messages are protected.
     #[serde(skip_serializing_if = "Option::is_none")]
     attack: Option<AttackReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -46,7 +47,7 @@ struct Report<'a> {
     reports: Option<Vec<ActionReport<'a>>>,
 }
 
-/// What an attacker learned, what was refused, and who signed a contradiction.
+/// Counts of intercepted commands and rejected messages, and the servers that equivocated.
 #[derive(Serialize)]
 struct AttackReport {
     commands_read: u64,
@@ -76,7 +77,7 @@ impl AttackReport {
     }
 }
 
-/// What came of something that was done to the cluster.
+/// The impact of one fault or action.
 #[derive(Serialize)]
 struct ActionReport<'a> {
     time_us: u64,
@@ -106,39 +107,34 @@ impl<'a> From<&'a raftworks_labs::report::Report> for ActionReport<'a> {
     }
 }
 
-/// The same for people.
 fn add_reports(out: &mut String, outcome: &Outcome) {
     let ms = |us: u64| us.div_ceil(1_000);
     for report in outcome.reports.iter().flatten() {
         let _ = writeln!(out, "{} ms: {}", ms(report.at.0), report.action);
         let led = match report.without_writes_us {
-            0 => "writes were possible all the time".to_owned(),
-            us => format!("no writes for {} ms", ms(us)),
+            0 => "no downtime".to_owned(),
+            us => format!("writes unavailable for {} ms", ms(us)),
         };
         let caught_up = report.caught_up_us.map_or_else(
-            || "not all caught up".to_owned(),
-            |us| format!("all had caught up after {} ms", ms(us)),
+            || "some servers did not catch up".to_owned(),
+            |us| format!("running servers caught up after {} ms", ms(us)),
         );
         let _ = writeln!(out, "  {led}; {caught_up}");
-        let agree = if report.agree {
-            "agree"
-        } else {
-            "do not agree"
+        let agree = if report.agree { "agree" } else { "differ" };
+        let violations = match report.violations {
+            0 => "no violations".to_owned(),
+            count => counted(count, "violation"),
         };
-        let failed = match report.violations {
-            0 => "no property failed".to_owned(),
-            1 => "a property failed".to_owned(),
-            several => format!("{several} properties failed"),
-        };
-        let _ = writeln!(out, "  the servers {agree} about logs and values; {failed}");
-        let answers = match report.answered {
-            0 => "no answers".to_owned(),
-            some => format!(
-                "answers: {some}, the slowest after {} ms",
+        let _ = writeln!(out, "  logs and state machines {agree}; {violations}");
+        let completed = match report.answered {
+            0 => "no requests completed".to_owned(),
+            count => format!(
+                "{} completed, the slowest in {} ms",
+                counted(count, "request"),
                 ms(report.slowest_us)
             ),
         };
-        let _ = writeln!(out, "  {answers}; still waiting: {}\n", report.waiting);
+        let _ = writeln!(out, "  {completed}; {} pending\n", report.waiting);
     }
 }
 
@@ -150,18 +146,18 @@ struct Expected<'a> {
     detail: String,
 }
 
-/// Whether a core that was healed for good recovered.
+/// The result of the liveness check.
 #[derive(Serialize)]
 struct Recovered {
     holds: bool,
     detail: String,
 }
 
-/// The outcome as JSON.
-pub(crate) fn json(outcome: &Outcome) -> String {
+/// Returns the result in the shape that `--json` prints.
+pub(crate) fn json(outcome: &Outcome) -> impl Serialize {
     let world = outcome.run.world();
     let verdicts = outcome.verdicts.iter();
-    let report = Report {
+    Report {
         scenario: &world.scenario().title,
         seed: world.seed(),
         time_us: outcome.until.0,
@@ -204,23 +200,47 @@ pub(crate) fn json(outcome: &Outcome) -> String {
             .reports
             .as_ref()
             .map(|reports| reports.iter().map(ActionReport::from).collect()),
-    };
-    let text = serde_json::to_string_pretty(&report);
-    text.unwrap_or_else(|error| format!("{{\"error\": \"{error}\"}}")) + "\n"
+    }
 }
 
-/// The outcome for people.
+/// Summarizes the result for the verdict line. A failed run lists only its failures.
+pub(crate) fn summary(outcome: &Outcome) -> String {
+    let world = outcome.run.world();
+    let total = outcome.verdicts.len();
+    let expectations = |count| format!("{count} of {}", counted(total, "expectation"));
+    let mut parts = Vec::new();
+    if outcome.is_good() {
+        parts.extend((total > 0).then(|| expectations(total)));
+        parts.push(match world.violations().len() {
+            0 => "no violations".to_owned(),
+            count => counted(count, "expected violation"),
+        });
+        return parts.join(", ");
+    }
+    let failed = outcome.verdicts.iter().filter(|it| !it.holds).count();
+    parts.extend((failed > 0).then(|| expectations(failed)));
+    let violations = world.scenario().unexpected(world.violations()).count();
+    parts.extend((violations > 0).then(|| counted(violations, "violation")));
+    if outcome.recovery.verdict().is_some_and(|it| !it.holds()) {
+        parts.push("the cluster did not recover".to_owned());
+    }
+    parts.extend(world.finding().map(|_| "the run was aborted".to_owned()));
+    parts.join(", ")
+}
+
+/// Formats everything that precedes the verdict line.
 pub(crate) fn text(outcome: &Outcome) -> String {
     let world = outcome.run.world();
     let mut out = String::new();
-    let seconds = outcome.until.0 / 1_000_000;
-    let milliseconds = outcome.until.0 / 1_000 % 1_000;
-    let _ = writeln!(out, "{}", world.scenario().title);
+    let title = &world.scenario().title;
+    if !title.is_empty() {
+        let _ = writeln!(out, "{title}");
+    }
+    let (seed, events) = (world.seed(), world.events());
     let _ = writeln!(
         out,
-        "seed {}, {} events in {seconds}.{milliseconds:03} s\n",
-        world.seed(),
-        world.events()
+        "seed {seed}, {events} events in {}\n",
+        time(outcome.until.0)
     );
     if let Some(story) = &outcome.story {
         out.push_str(&explain::text(story));
@@ -234,11 +254,11 @@ pub(crate) fn text(outcome: &Outcome) -> String {
     );
     let modified: Vec<&str> = world.modified().into_iter().map(Rule::name).collect();
     if !modified.is_empty() {
-        let _ = writeln!(out, "modified Raft, without: {}\n", modified.join(", "));
+        let _ = writeln!(out, "disabled rules: {}\n", modified.join(", "));
     }
     let _ = writeln!(
         out,
-        "server  role       term  log  committed  applied  state"
+        "server  role           term  log  committed  applied  state"
     );
     for host in world.hosts() {
         let core = host.server();
@@ -251,9 +271,8 @@ pub(crate) fn text(outcome: &Outcome) -> String {
         let state: Vec<String> = values
             .map(|(key, value)| format!("{key}={value}"))
             .collect();
-        let _ = writeln!(
-            out,
-            "{:<6}  {role:<9}  {:>4}  {:>3}  {:>9}  {:>7}  {}",
+        let row = format!(
+            "{:<6}  {role:<13}  {:>4}  {:>3}  {:>9}  {:>7}  {}",
             host.id().0,
             core.term().0,
             core.log().last().index.0,
@@ -261,6 +280,7 @@ pub(crate) fn text(outcome: &Outcome) -> String {
             core.last_applied().0,
             state.join(" ")
         );
+        let _ = writeln!(out, "{}", row.trim_end());
     }
     if !outcome.verdicts.is_empty() {
         out.push('\n');
@@ -272,82 +292,72 @@ pub(crate) fn text(outcome: &Outcome) -> String {
         if detail.is_empty() {
             out.push('\n');
         } else {
-            let _ = writeln!(out, "\n    seen: {detail}");
+            let _ = writeln!(out, "\n    {detail}");
         }
     }
     add_recovery(&mut out, outcome);
-    for (place, reason) in why(outcome).iter().enumerate() {
-        let lead = if place == 0 { "\nwhy: " } else { "     " };
+    for (index, reason) in why(outcome).iter().enumerate() {
+        let lead = if index == 0 { "\ncause: " } else { "       " };
         let _ = writeln!(out, "{lead}{reason}");
     }
     add_steps(&mut out, outcome);
     out.push('\n');
-    let is_safe = world.violations().is_empty();
-    let recovers = outcome.recovery.verdict();
-    if is_safe && recovers.is_none_or(liveness::Verdict::holds) {
-        let _ = writeln!(out, "no violation");
-    } else if is_safe {
-        let _ = writeln!(out, "nothing unsafe happened");
-    }
     for violation in world.violations() {
-        let (event, time) = (violation.event, violation.time.0);
+        let (event, time) = (violation.event, time(violation.time.0));
         let expected = world.scenario().expects_violation(violation.property);
         let kind = if expected {
             "expected violation"
         } else {
             "violation"
         };
-        let _ = writeln!(
-            out,
-            "{kind} after event {event} at {time} \u{b5}s: {violation}"
-        );
+        let _ = writeln!(out, "{kind} after event {event} at {time}: {violation}");
     }
     for warning in world.warnings() {
-        let (event, time) = (warning.event, warning.time.0);
-        let _ = writeln!(
-            out,
-            "warning after event {event} at {time} \u{b5}s: {warning}"
-        );
+        let (event, time) = (warning.event, time(warning.time.0));
+        let _ = writeln!(out, "warning after event {event} at {time}: {warning}");
     }
     if let Some(finding) = world.finding() {
-        let _ = writeln!(out, "stopped: {finding}");
+        let _ = writeln!(out, "aborted: {finding}");
     }
     add_attack(&mut out, world);
     let _ = writeln!(out, "digest {}", world.digest());
     out
 }
 
-/// Whether what `settle` healed has recovered.
+/// Adds the result of the liveness check that `settle` starts.
 fn add_recovery(out: &mut String, outcome: &Outcome) {
     if let Some(verdict) = outcome.recovery.verdict() {
         let _ = writeln!(out, "\n{} {NAME}: {verdict}", mark(verdict.holds()));
     } else if outcome.recovery.is_open() {
         let _ = writeln!(
             out,
-            "\n? {NAME}: the run ends before it is certain whether the healed servers recover"
+            "\n? {NAME}: the run ended too early to tell whether the cluster recovers"
         );
     } else if outcome.run.world().calm().is_some() {
         let _ = writeln!(
             out,
-            "\n? {NAME}: not judged, since more was done to the cluster after “settle”"
+            "\n? {NAME}: not checked, because another action followed \"settle\""
         );
     }
 }
 
-/// What an attacker learned, what was refused, and who is convicted.
 fn add_attack(out: &mut String, world: &World) {
     let (read, hidden) = (world.commands_read(), world.commands_hidden());
     if read + hidden > 0 {
         let read = counted(read as usize, "command");
-        let _ = writeln!(out, "somebody read {read}, and could not read {hidden}");
+        let _ = writeln!(
+            out,
+            "an eavesdropper read {read}; {hidden} stayed encrypted"
+        );
     }
-    let refused = world
-        .refused()
-        .into_iter()
-        .zip(["forged", "repeated", "too old", "too many"]);
+    let refused =
+        world
+            .refused()
+            .into_iter()
+            .zip(["forged", "replayed", "too old", "over the rate limit"]);
     for (count, why) in refused.filter(|(count, _)| *count > 0) {
         let messages = counted(count as usize, "message");
-        let _ = writeln!(out, "{messages} refused as {why}");
+        let _ = writeln!(out, "{messages} rejected as {why}");
     }
     for proof in world.proofs() {
         let _ = writeln!(out, "{proof}");
@@ -358,28 +368,25 @@ fn mark(holds: bool) -> &'static str {
     if holds { "\u{2713}" } else { "\u{2717}" }
 }
 
-/// The steps that came to nothing.
+/// Lists the steps that were skipped or never triggered.
 fn add_steps(out: &mut String, outcome: &Outcome) {
     let waiting = steps::waiting(outcome.run.world());
     if !outcome.skipped.is_empty() || !waiting.is_empty() {
         out.push('\n');
     }
     for step in &outcome.skipped {
-        let (time, action, why) = (step.time_us, &step.action, &step.why);
+        let (time, action, why) = (time(step.time_us), &step.action, &step.why);
         let lines = match &step.lines[..] {
             [] => String::new(),
             [line] => format!("line {line}: "),
             lines => {
                 let lines: Vec<String> = lines.iter().map(ToString::to_string).collect();
-                format!("one of the lines {}: ", lines.join(", "))
+                format!("one of lines {}: ", lines.join(", "))
             }
         };
-        let _ = writeln!(
-            out,
-            "skipped at {time} \u{b5}s, {lines}{action}\n    why: {why}"
-        );
+        let _ = writeln!(out, "skipped at {time}, {lines}{action}\n    reason: {why}");
     }
     for line in waiting {
-        let _ = writeln!(out, "line {line} waited in vain, and what follows on it");
+        let _ = writeln!(out, "line {line} never triggered");
     }
 }

@@ -1,4 +1,4 @@
-//! `raftworks run`: one scenario, to its end.
+//! `raftworks run`: runs a scenario and checks its expectations.
 
 use std::fs::File;
 use std::io::{BufWriter, Write};
@@ -13,33 +13,30 @@ use raftworks_sim::scenario::{Judge, Verdict, parse_time};
 use raftworks_sim::trace::json::{json_line, said_so_far};
 use raftworks_sim::{Run, Time, World};
 
-use crate::exit::{good_if, say};
+use crate::exit::{print, print_json, success_if, verdict};
 use crate::explain::{Narrator, Told};
 use crate::input::cannot;
 use crate::played::Played;
 use crate::report;
 use crate::steps::SkippedStep;
 
-/// What to run, and what to print.
 #[derive(Args)]
 pub(crate) struct RunArguments {
     #[command(flatten)]
     played: Played,
-    /// Run up to this time, such as 2.5s, instead of the scenario's end.
+    /// Simulated time to stop at, e.g. 2.5s [default: the scenario's end]
     #[arg(long, value_name = "TIME", value_parser = parse_until)]
     until: Option<Time>,
-    /// Write every event as a line of JSON to this file.
-    #[arg(long, value_name = "FILE.jsonl")]
+    /// Write every event to a JSON Lines file
+    #[arg(long, value_name = "FILE")]
     events: Option<PathBuf>,
-    /// Tell the run before its outcome: the scenario's texts, what happened to the cluster,
-    /// and, where nothing is committed for long, why, and what would help.
+    /// Print a timeline of the run, with the cause of each outage
     #[arg(long)]
     explain: bool,
-    /// Report on everything that is done to the cluster, such as a crash, a restart or a change of members: how long
-    /// nothing could be written, when all had caught up, and what clients noticed.
+    /// Report downtime and recovery time after each fault or action
     #[arg(long)]
     reports: bool,
-    /// Print the outcome as JSON (see docs/json.md).
+    /// Print the result as JSON
     #[arg(long)]
     json: bool,
 }
@@ -49,46 +46,45 @@ pub(crate) fn parse_until(text: &str) -> Result<Time, String> {
         .ok_or_else(|| "expected a time such as 150ms or 2.5s, at most 3600s".to_owned())
 }
 
-/// A run that came to its end.
+/// The result of a finished run.
 pub(crate) struct Outcome {
     /// The run, with its playhead at the end.
     pub(crate) run: Run,
-    /// Where it ended.
+    /// The time at which the run ended.
     pub(crate) until: Time,
-    /// What became of the expectations.
+    /// One verdict for each expectation.
     pub(crate) verdicts: Vec<Verdict>,
-    /// What the scenario asked for in vain.
+    /// Actions that could not be performed.
     pub(crate) skipped: Vec<SkippedStep>,
-    /// The run told, if that was asked for.
+    /// The timeline for `--explain`.
     pub(crate) story: Option<Vec<Told>>,
-    /// What came of everything that was done to the cluster, if that was asked for.
+    /// The reports for `--reports`.
     pub(crate) reports: Option<Vec<Report>>,
-    /// Its application with Raft and without, if it has one and ran to its end.
+    /// The comparison with CRDTs, if the scenario has an `application` and ran to its end.
     pub(crate) worlds: Option<worlds::Outcome>,
-    /// Whether a core that it healed for good recovered.
+    /// The liveness check that `settle` starts.
     pub(crate) recovery: Recovery,
 }
 
 impl Outcome {
-    /// Whether everything is as it should be.
+    /// Returns whether every check passed.
     pub(crate) fn is_good(&self) -> bool {
         let world = self.run.world();
-        let so = self.verdicts.iter().all(|verdict| verdict.holds);
+        let met = self.verdicts.iter().all(|verdict| verdict.holds);
         let mut faults = world.scenario().unexpected(world.violations());
         let recovered = self.recovery.verdict().is_none_or(liveness::Verdict::holds);
-        so && recovered && faults.next().is_none() && world.finding().is_none()
+        met && recovered && faults.next().is_none() && world.finding().is_none()
     }
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &RunArguments) -> Result<u8, String> {
     let outcome = replay(arguments)?;
-    say(&if arguments.json {
-        report::json(&outcome)
-    } else {
-        report::text(&outcome)
-    })?;
-    Ok(good_if(outcome.is_good()))
+    if arguments.json {
+        print_json(&report::json(&outcome))?;
+        return Ok(success_if(outcome.is_good()));
+    }
+    print(&report::text(&outcome))?;
+    verdict(outcome.is_good(), &report::summary(&outcome))
 }
 
 fn replay(arguments: &RunArguments) -> Result<Outcome, String> {
@@ -146,7 +142,7 @@ fn replay(arguments: &RunArguments) -> Result<Outcome, String> {
     })
 }
 
-/// Whether two names are of one file that is there.
+/// Returns whether both paths refer to the same existing file.
 pub(crate) fn same_place(one: &Path, other: &Path) -> bool {
     let place = |path: &Path| path.canonicalize().ok();
     place(one).is_some() && place(one) == place(other)
@@ -159,18 +155,18 @@ struct EventLog<'a> {
 }
 
 impl<'a> EventLog<'a> {
-    /// Begins the file, which must not be the scenario.
+    /// Creates the file, refusing to overwrite the scenario.
     fn create(path: &'a Path, scenario: Option<&Path>) -> Result<EventLog<'a>, String> {
         if scenario.is_some_and(|scenario| same_place(path, scenario)) {
             let path = path.display();
-            return Err(format!("cannot write {path}: it is the scenario"));
+            return Err(format!("refusing to overwrite the scenario file {path}"));
         }
         let file = File::create(path).map_err(|error| cannot("write", path, &error))?;
         let file = BufWriter::new(file);
         Ok(EventLog { path, file })
     }
 
-    /// The latest event as one line.
+    /// Appends the latest event.
     fn write(&mut self, world: &World, says: bool) -> Result<(), String> {
         let Some(event) = world.last_event() else {
             return Ok(());

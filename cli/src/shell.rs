@@ -1,26 +1,19 @@
-//! What shells know of the commands: `raftworks completions` and `raftworks man`, made from
-//! the same words as `--help`, and how to repeat what was typed.
+//! Shell integration: `raftworks completions`, `raftworks man` and quoting of command lines.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Command};
 use clap_complete::Shell;
+use raftworks_view::escape;
 
-use crate::exit::{GOOD, say};
+use crate::exit::{SUCCESS, print};
 use crate::input::cannot;
 
-/// The command that is running, as it can be typed again.
+/// Returns the current command line, quoted so that it can be pasted into a shell.
 pub(crate) fn this_command() -> String {
-    let plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:,%+@".contains(c);
-    let quoted = |word: String| {
-        if !word.is_empty() && word.chars().all(plain) {
-            word
-        } else {
-            format!("'{}'", word.replace('\'', "'\\''"))
-        }
-    };
-    let words = std::env::args().skip(1).map(quoted);
+    let words = std::env::args_os().skip(1);
+    let words = words.map(|word| escape::shell(&word.to_string_lossy()).into_owned());
     ["raftworks".to_owned()]
         .into_iter()
         .chain(words)
@@ -28,36 +21,35 @@ pub(crate) fn this_command() -> String {
         .join(" ")
 }
 
-/// For which shell.
 #[derive(Args)]
 pub(crate) struct CompletionsArguments {
-    /// The shell.
+    /// Shell to generate completions for
     shell: Shell,
 }
 
-/// Where to put the pages.
 #[derive(Args)]
 pub(crate) struct ManArguments {
-    /// The folder to write the manual pages into; it must be there.
+    /// Existing directory to write the man pages to
+    #[arg(value_name = "DIR")]
     folder: PathBuf,
 }
 
-/// Prints the completions.
+/// Prints the completion script.
 pub(crate) fn completions(
     mut command: Command,
     arguments: &CompletionsArguments,
 ) -> Result<u8, String> {
     let mut text = Vec::new();
     clap_complete::generate(arguments.shell, &mut command, "raftworks", &mut text);
-    say(&String::from_utf8_lossy(&text))?;
-    Ok(GOOD)
+    print(&String::from_utf8_lossy(&text))?;
+    Ok(SUCCESS)
 }
 
 /// Writes one page for the program and one for each of its commands.
 pub(crate) fn man(mut command: Command, arguments: &ManArguments) -> Result<u8, String> {
     command.build();
     write_pages(&command, "raftworks", &arguments.folder)?;
-    Ok(GOOD)
+    Ok(SUCCESS)
 }
 
 fn write_pages(command: &Command, name: &str, folder: &Path) -> Result<(), String> {

@@ -1,4 +1,4 @@
-//! `raftworks shrink`: a scenario that breaks something, as small as it gets.
+//! `raftworks shrink`: minimizes a failing scenario.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -8,37 +8,37 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_sim::shrink::{Found, Shrinker, Target};
 use raftworks_sim::{PROPERTIES, Property, Scenario, liveness};
+use raftworks_view::words::time;
 
-use crate::exit::{GOOD, NOT_SO, complain, say};
-use crate::explore::stop_at_interrupt;
+use crate::check::counted;
+use crate::exit::{FAILURE, SUCCESS, print_data, status};
+use crate::fuzz::stop_at_interrupt;
 use crate::input::{self, cannot};
 
-/// After so many runs it is small enough.
+/// The default limit on the number of runs.
 pub(crate) const MAX_RUNS: u64 = 100_000;
-/// How many candidates are tried between two looks at the clock.
+/// The number of candidates to try between checks for Ctrl-C and the run limit.
 const CANDIDATES_AT_ONCE: u32 = 16;
 
-/// What to make small.
 #[derive(Args)]
 pub(crate) struct ShrinkArguments {
-    /// The scenario file, which violates a property (see docs/scenarios.md).
+    /// Scenario file that violates a property, or - for standard input
     file: PathBuf,
-    /// Another seed than the scenario's.
+    /// Random seed [default: the scenario's seed]
     #[arg(long)]
     seed: Option<u64>,
-    /// The property that it must go on violating, by its name or number (see
-    /// docs/properties.md); the first one that it violates, if nothing is said.
+    /// Property whose violation to preserve [default: the first one violated]
     #[arg(long, value_name = "NAME", value_parser = parse_property)]
     property: Option<Target>,
-    /// The most runs.
+    /// Maximum number of simulation runs
     #[arg(long, value_name = "N", default_value_t = MAX_RUNS)]
-    runs: u64,
-    /// Write the result to this file instead of standard output.
+    max_runs: u64,
+    /// Write to a file instead of standard output
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
 }
 
-/// A property by its number, its name, or the word for it in scenarios; or liveness.
+/// Parses a property's number, name or scenario keyword, or `liveness`.
 pub(crate) fn parse_property(text: &str) -> Result<Target, String> {
     let plain = |text: &str| text.to_lowercase().replace([' ', '-', '_'], "");
     if plain(text) == plain(liveness::NAME) {
@@ -58,27 +58,29 @@ pub(crate) fn parse_property(text: &str) -> Result<Target, String> {
         })
 }
 
-/// Runs the command.
 pub(crate) fn run(arguments: &ShrinkArguments) -> Result<u8, String> {
     let scenario = input::scenario(&arguments.file)?;
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let target = arguments.property;
     let stop = stop_at_interrupt();
-    let Some(small) = shrink(&scenario, seed, target, arguments.runs, &stop) else {
-        complain("there is nothing to shrink: with this seed, nothing of that kind goes wrong");
-        return Ok(NOT_SO);
+    let Some(small) = shrink(&scenario, seed, target, arguments.max_runs, &stop) else {
+        let property = target.map_or("any property", Target::name);
+        status(&format!(
+            "FAILED: nothing to shrink, seed {seed} does not violate {property}"
+        ));
+        return Ok(FAILURE);
     };
-    complain(&small.summary());
     match &arguments.output {
         Some(path) => {
             std::fs::write(path, small.text()).map_err(|error| cannot("write", path, &error))?;
         }
-        None => say(&small.text())?,
+        None => print_data(&small.text())?,
     }
-    Ok(GOOD)
+    status(&small.summary());
+    Ok(SUCCESS)
 }
 
-/// A scenario that was made small.
+/// A minimized scenario.
 pub(crate) struct Small {
     scenario: Scenario,
     found: Found,
@@ -86,13 +88,13 @@ pub(crate) struct Small {
     done: bool,
 }
 
-/// Makes a scenario small; what goes wrong first in it, if no target is named.
-/// `None` when nothing does.
+/// Minimizes a scenario while preserving the `target` failure, by default the first one that
+/// occurs. Returns `None` if the scenario does not fail that way.
 pub(crate) fn shrink(
     scenario: &Scenario,
     seed: u64,
     target: Option<Target>,
-    most_runs: u64,
+    max_runs: u64,
     stop: &AtomicBool,
 ) -> Option<Small> {
     let target = match target {
@@ -103,7 +105,7 @@ pub(crate) fn shrink(
     let bar = ProgressBar::new_spinner();
     let style = ProgressStyle::with_template("{spinner} {pos} runs, {msg}");
     bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner()));
-    while shrinker.runs() < most_runs && !stop.load(Ordering::Relaxed) {
+    while shrinker.runs() < max_runs && !stop.load(Ordering::Relaxed) {
         if shrinker.step(CANDIDATES_AT_ONCE) {
             break;
         }
@@ -122,28 +124,22 @@ pub(crate) fn shrink(
 }
 
 impl Small {
-    /// In a few words.
+    /// Describes the failure and the size of the result, on two lines.
     pub(crate) fn summary(&self) -> String {
-        let (event, time) = (self.found.event, self.found.time.0);
-        let steps = crate::check::counted(self.scenario.steps.len(), "step");
-        let servers = crate::check::counted(self.scenario.cluster.servers as usize, "server");
-        let end = if self.done {
-            ""
-        } else {
-            ", stopped before nothing was left to try"
-        };
-        format!(
-            "{}\n{steps}, {servers}, event {event} at {time} \u{b5}s, after {} runs{end}",
-            self.found.detail, self.runs
-        )
+        let steps = counted(self.scenario.steps.len(), "step");
+        let servers = counted(self.scenario.cluster.servers as usize, "server");
+        let runs = counted(self.runs as usize, "run");
+        let early = if self.done { "" } else { " (stopped early)" };
+        let detail = &self.found.detail;
+        format!("{detail}\nshrunk to {steps} and {servers} in {runs}{early}")
     }
 
-    /// As a scenario file that says what goes wrong in it.
+    /// Returns the scenario file, which starts with a comment that describes the failure.
     pub(crate) fn text(&self) -> String {
-        let (event, time) = (self.found.event, self.found.time.0);
+        let (event, time) = (self.found.event, time(self.found.time.0));
         let detail = self.found.detail.replace(['\n', '\r'], " ");
         format!(
-            "# {detail}\n# after event {event}, at {time} \u{b5}s\n{}",
+            "# {detail}\n# after event {event} at {time}\n{}",
             self.scenario
         )
     }

@@ -1,26 +1,25 @@
-//! What the steps of a scenario came to, where that was nothing: an action that could not
-//! be done at its moment, and a line that waited in vain.
+//! Finds the steps of a scenario that were skipped or never triggered.
 
 use raftworks_sim::scenario::When;
 use raftworks_sim::world::Coming;
 use raftworks_sim::{Action, Author, Event, EventKind, Scenario, World};
 use serde::Serialize;
 
-/// An action of the scenario that could not be done.
+/// An action that could not be performed.
 #[derive(Serialize)]
 pub(crate) struct SkippedStep {
-    /// When, in virtual time.
+    /// The simulated time of the attempt.
     pub(crate) time_us: u64,
-    /// The lines that say so: several, if the text asks for the same more than once.
+    /// Every line of the scenario that contains this action.
     pub(crate) lines: Vec<u32>,
-    /// What could not be done, as the language prints it.
+    /// The action, in the scenario language.
     pub(crate) action: String,
     /// The reason.
     pub(crate) why: String,
 }
 
 impl SkippedStep {
-    /// What this event says about that, if it is of that kind.
+    /// Returns the skipped action that the event records, if any.
     pub(crate) fn of(event: &Event, scenario: &Scenario) -> Option<SkippedStep> {
         let EventKind::Acted {
             action,
@@ -46,8 +45,8 @@ fn lines_of(wanted: &Action, scenario: &Scenario) -> Vec<u32> {
     lines.map(|step| step.line).collect()
 }
 
-/// The lines that still wait for something to happen, or for a time after the end. Those
-/// that follow on them with `then` wait for these. In the order of the text.
+/// Returns the sorted lines whose trigger never fired or is due after the end of the run. The
+/// `then` lines that depend on them are not included.
 pub(crate) fn waiting(world: &World) -> Vec<u32> {
     let scenario = world.scenario();
     let upcoming = world.upcoming().into_iter();
@@ -61,7 +60,7 @@ pub(crate) fn waiting(world: &World) -> Vec<u32> {
     lines
 }
 
-/// Whether this line belongs to one with `every`: only its last time is cut short by the end.
+/// Returns whether the line is part of an `every` step, which always has a next occurrence.
 fn repeats(scenario: &Scenario, line: u32) -> bool {
     let before = scenario.steps.iter().rev();
     let mut own = before.skip_while(|step| step.line != line);

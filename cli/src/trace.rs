@@ -1,5 +1,4 @@
-//! `raftworks trace`: one run, every event of it, in a format of ours or of
-//! others. What the formats are is in `docs/trace.md`.
+//! `raftworks trace`: exports every event of a run. `docs/trace.md` describes the formats.
 
 use std::fs::File;
 use std::io::{self, BufWriter, Write};
@@ -10,69 +9,61 @@ use clap::{Args, ValueEnum};
 use raftworks_sim::scenario::parse_run_action;
 use raftworks_sim::trace::json::{MAX_EVENTS, Telling, etcd_line};
 use raftworks_sim::trace::{EtcdEvent, EtcdTrace, SHIVIZ_HEADER, ShiViz};
-use raftworks_sim::{Run, RunAction, Time};
+use raftworks_sim::{Run, Time};
 
-use crate::exit::GOOD;
+use crate::diagnostic::parse_error;
+use crate::exit::{SUCCESS, stream_data};
 use crate::input::{self, cannot};
 use crate::run::{parse_until, same_place};
 
-/// What to trace, and how to write it.
 #[derive(Args)]
 pub(crate) struct TraceArguments {
-    /// The scenario file (see docs/scenarios.md).
+    /// Scenario file, or - for standard input
     file: PathBuf,
-    /// Another seed than the scenario's.
+    /// Random seed [default: the scenario's seed]
     #[arg(long)]
     seed: Option<u64>,
-    /// Trace up to this time, such as 2.5s, instead of the scenario's end.
+    /// Simulated time to stop at, e.g. 2.5s [default: the scenario's end]
     #[arg(long, value_name = "TIME", value_parser = parse_until)]
     until: Option<Time>,
-    /// What a reader does, as in a shared link: "812 at 1204511us crash 3".
-    #[arg(long = "do", value_name = "ACTION", value_parser = parse_do)]
-    actions: Vec<RunAction>,
-    /// The format.
+    /// Insert an action as event N, e.g. "40 at 200ms crash 2" (repeatable)
+    #[arg(long = "action", value_name = "ACTION")]
+    actions: Vec<String>,
+    /// Output format
     #[arg(long, value_enum, default_value_t = Format::Raftworks)]
     format: Format,
-    /// Write to this file instead of standard output.
+    /// Write to a file instead of standard output
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
 }
 
-/// How to write a trace.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Format {
-    /// JSON lines that `raftworks import` can read, replay and compare.
+    /// JSON Lines that check-trace can replay
     Raftworks,
-    /// The JSON lines that etcd/raft's TLA+ specification can be held against.
+    /// The format of etcd/raft's TLA+ trace validation
     EtcdTla,
-    /// A log for the space-time diagrams of `ShiViz`.
+    /// A log with vector clocks, for space-time diagrams
     Shiviz,
 }
 
-fn parse_do(text: &str) -> Result<RunAction, String> {
-    parse_run_action(text).map_err(|error| error.to_string())
-}
-
-/// Runs the command.
 pub(crate) fn run(arguments: &TraceArguments) -> Result<u8, String> {
     let (scenario, text) = input::scenario_with_text(&arguments.file)?;
     let scenario = Arc::new(scenario);
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let until = arguments.until.unwrap_or(scenario.until);
-    let run = Run::replay(scenario, seed, arguments.actions.clone());
+    let parse = |text: &String| {
+        parse_run_action(text).map_err(|error| parse_error("--action", text, &error))
+    };
+    let actions = arguments.actions.iter().map(parse);
+    let run = Run::replay(scenario, seed, actions.collect::<Result<_, _>>()?);
     let Some(path) = &arguments.output else {
-        let written = write(io::stdout().lock(), run, &text, until, arguments.format);
-        // Whoever reads may stop reading: that is no failure of ours.
-        return match written {
-            Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
-                Err(format!("cannot write the trace: {error}"))
-            }
-            _ => Ok(GOOD),
-        };
+        stream_data(|out| write(out, run, &text, until, arguments.format))?;
+        return Ok(SUCCESS);
     };
     if same_place(path, &arguments.file) {
         let path = path.display();
-        return Err(format!("cannot write {path}: it is the scenario"));
+        return Err(format!("refusing to overwrite the scenario file {path}"));
     }
     let written = File::create(path).and_then(|file| {
         let mut file = BufWriter::new(file);
@@ -80,7 +71,7 @@ pub(crate) fn run(arguments: &TraceArguments) -> Result<u8, String> {
         file.flush()
     });
     written.map_err(|error| cannot("write", Path::new(path), &error))?;
-    Ok(GOOD)
+    Ok(SUCCESS)
 }
 
 fn write(to: impl Write, run: Run, text: &str, until: Time, format: Format) -> io::Result<()> {
@@ -91,22 +82,22 @@ fn write(to: impl Write, run: Run, text: &str, until: Time, format: Format) -> i
     }
 }
 
-/// Goes through a run, up to a time and to as many events as can be read again.
+/// Calls `emit` after each event up to `until`. Fails if the trace would be too long to read back.
 fn each_event(
     mut run: Run,
     until: Time,
-    mut tell: impl FnMut(&Run) -> io::Result<()>,
+    mut emit: impl FnMut(&Run) -> io::Result<()>,
 ) -> io::Result<()> {
     while run.next_time().is_some_and(|time| time <= until) && run.step_forward().is_some() {
         bounded(&run)?;
-        tell(&run)?;
+        emit(&run)?;
     }
     Ok(())
 }
 
 fn bounded(run: &Run) -> io::Result<()> {
     if run.moment() > MAX_EVENTS {
-        let message = format!("a trace has at most {MAX_EVENTS} events");
+        let message = format!("a trace is limited to {MAX_EVENTS} events");
         return Err(io::Error::new(io::ErrorKind::FileTooLarge, message));
     }
     Ok(())
@@ -123,16 +114,16 @@ fn write_own(mut to: impl Write, run: Run, text: &str, until: Time) -> io::Resul
 }
 
 fn write_etcd(mut to: impl Write, run: Run, until: Time) -> io::Result<()> {
-    let mut tell = |time: Time, events: Vec<EtcdEvent>| -> io::Result<()> {
+    let mut emit = |time: Time, events: Vec<EtcdEvent>| -> io::Result<()> {
         for event in events {
             writeln!(to, "{}", etcd_line(time, &event))?;
         }
         Ok(())
     };
     let (mut trace, first) = EtcdTrace::new(run.world());
-    tell(Time(0), first)?;
+    emit(Time(0), first)?;
     each_event(run, until, |run| {
-        tell(run.world().now(), trace.observe(run.world()))
+        emit(run.world().now(), trace.observe(run.world()))
     })?;
     Ok(())
 }

@@ -13,7 +13,7 @@ fn every_scenario_of_the_project_can_be_read() {
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     assert_eq!(
         stdout(&output),
-        format!("{} files, 0 errors\n", files.len())
+        format!("PASSED: {} files, no errors\n", files.len())
     );
 }
 
@@ -27,17 +27,17 @@ fn all_errors_are_reported_with_their_places() {
     assert_eq!(output.status.code(), Some(2));
     let message = stderr(&output);
     for part in [
-        "several.raft:1:1: ",
-        "did you mean \u{201c}servers\u{201d}",
-        "several.raft:2:7: ",
-        "did you mean \u{201c}crash\u{201d}",
-        "several.raft:4:19: ",
-        "  at 1s crsh leader\n        ^\n",
+        "several.raft:1:1\n",
+        "did you mean \"servers\"",
+        "several.raft:2:7\n",
+        "did you mean \"crash\"",
+        "several.raft:4:19\n",
+        "2 | at 1s crsh leader\n  |       ^^^^\n",
     ] {
         assert!(message.contains(part), "{part} is not in\n{message}");
     }
     assert!(!message.contains(":3:"), "line 3 is fine: {message}");
-    assert_eq!(stdout(&output), "1 file, 3 errors\n");
+    assert_eq!(stdout(&output), "FAILED: 3 errors in 1 file\n");
 }
 
 /// What does not fit together across lines is reported like the rest.
@@ -110,7 +110,7 @@ fn files_are_tidied_in_place_and_keep_their_comments() {
     let looked = raftworks(&["fmt", "--check", &path]);
     assert_eq!(looked.status.code(), Some(1), "{}", stderr(&looked));
     assert!(
-        stdout(&looked).starts_with("would change "),
+        stdout(&looked).starts_with("would reformat "),
         "{}",
         stdout(&looked)
     );
@@ -131,7 +131,7 @@ fn files_are_tidied_in_place_and_keep_their_comments() {
     assert_eq!(raftworks(&["fmt", "--check", &path]).status.code(), Some(0));
     assert_eq!(
         stdout(&raftworks(&["fmt", &path])),
-        "1 file, 0 not in canonical form\n"
+        "PASSED: 1 file already formatted\n"
     );
 
     let piped = raftworks_with(&["fmt", "--stdin"], UNTIDY);
@@ -156,7 +156,7 @@ fn what_cannot_be_read_is_left_as_it_is() {
     let output = raftworks(&["fmt", &wrong]);
     assert_eq!(output.status.code(), Some(2));
     assert!(
-        stderr(&output).contains("untidy-wrong.raft:1:11: "),
+        stderr(&output).contains("untidy-wrong.raft:1:11\n"),
         "{}",
         stderr(&output)
     );

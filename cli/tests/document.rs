@@ -1,26 +1,38 @@
-//! The examples of the documents print what is shown there, and that of the command line
-//! knows every command and option.
+//! Runs the `console` examples in the documentation, and checks that the CLI reference covers
+//! every command and option.
 
+use std::fs::File;
 use std::path::Path;
 use std::process::Command;
 
 use crate::common::{raftworks, stdout};
 
-const DOCUMENT: &str = include_str!("../../docs/cli.md");
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 
-/// Those whose commands are run.
-const DOCUMENTS: [&str; 8] = [
-    DOCUMENT,
-    include_str!("../../docs/size-a-cluster.md"),
-    include_str!("../../docs/threats.md"),
-    include_str!("../../docs/crdts.md"),
-    include_str!("../../docs/check-traces.md"),
-    include_str!("../../docs/fuzz-on-many-machines.md"),
-    include_str!("../../docs/measure.md"),
-    include_str!("../../docs/reproduce-an-outage.md"),
+/// The documents whose `console` blocks are run, relative to the repository root.
+const DOCUMENTS: &[&str] = &[
+    "docs/cli.md",
+    "docs/size-a-cluster.md",
+    "docs/election-timeouts.md",
+    "docs/failover.md",
+    "docs/threats.md",
+    "docs/crdts.md",
+    "docs/check-traces.md",
+    "docs/fuzz-on-many-machines.md",
+    "docs/measure.md",
+    "docs/reproduce-an-outage.md",
+    "docs/install.md",
+    "docs/first-run.md",
+    "docs/scenarios.md",
+    "docs/write-a-scenario.md",
+    "README.md",
 ];
 
-/// A command of the document, and what it is said to print.
+fn read(document: &str) -> String {
+    std::fs::read_to_string(Path::new(ROOT).join(document)).expect(document)
+}
+
+/// A command in a document, and the output shown for it.
 struct Example {
     command: String,
     shown: Vec<String>,
@@ -43,7 +55,7 @@ fn examples(document: &str) -> Vec<Example> {
     examples
 }
 
-/// Whether a line is what is shown, in which a mark stands for anything.
+/// Returns whether `line` matches `shown`, in which an ellipsis matches any text.
 fn fits(shown: &str, line: &str) -> bool {
     let mut parts = shown.split('\u{2026}');
     let first = parts.next().unwrap_or_default();
@@ -66,8 +78,7 @@ fn fits(shown: &str, line: &str) -> bool {
     true
 }
 
-/// Whether all that is shown stands in the output in this order; between two
-/// lines of a mark alone anything may stand.
+/// Returns whether the output matches `shown`. An ellipsis on its own line matches any lines.
 fn matches(shown: &[String], printed: &[&str]) -> bool {
     match shown.split_first() {
         None => printed.is_empty(),
@@ -93,7 +104,7 @@ fn copy(from: &Path, to: &Path) {
     }
 }
 
-/// Writes the files that the reader is told to save: the block below says what is in them.
+/// Creates each file that the document introduces with "Save this as", from the next code block.
 fn save_files(document: &str, folder: &Path) {
     for part in document.split("Save this as `").skip(1) {
         let (name, rest) = part.split_once('`').expect("a name");
@@ -105,20 +116,36 @@ fn save_files(document: &str, folder: &Path) {
 
 #[test]
 fn the_examples_print_what_is_shown() {
-    let scenarios = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios");
-    for (number, document) in DOCUMENTS.into_iter().enumerate() {
-        let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("document-{number}"));
-        copy(Path::new(scenarios), &root.join("scenarios"));
-        save_files(document, &root);
-        let examples = examples(document);
-        assert!(!examples.is_empty(), "the document has examples");
-        for example in examples {
-            holds(&example, &root);
+    let mut failures = Vec::new();
+    for path in DOCUMENTS {
+        let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
+            .join("documents")
+            .join(path);
+        let _ = std::fs::remove_dir_all(&folder);
+        copy(
+            &Path::new(ROOT).join("scenarios"),
+            &folder.join("scenarios"),
+        );
+        let document = read(path);
+        save_files(&document, &folder);
+        let examples = examples(&document);
+        if examples.is_empty() {
+            failures.push(format!("{path} has no console examples"));
+        }
+        for Example { command, shown } in examples {
+            let printed = run(&command, &folder);
+            if !matches(&shown, &printed.lines().collect::<Vec<_>>()) {
+                let shown = shown.join("\n");
+                failures.push(format!(
+                    "{path}: {command} printed\n{printed}\ninstead of\n{shown}"
+                ));
+            }
         }
     }
+    assert!(failures.is_empty(), "{}", failures.join("\n\n"));
 }
 
-/// The words of a command; what stands in quotation marks is one.
+/// Splits a command into words. Text in double quotes is one word.
 fn words(command: &str) -> Vec<&str> {
     let parts = command.split('"').enumerate();
     let words = parts.flat_map(|(place, part)| {
@@ -129,53 +156,56 @@ fn words(command: &str) -> Vec<&str> {
     words.collect()
 }
 
-/// Runs one in this folder.
-fn holds(Example { command, shown }: &Example, root: &Path) {
+/// Runs a command and returns standard output and standard error, interleaved as in a terminal.
+fn run(command: &str, folder: &Path) -> String {
     let words = words(command);
     assert_eq!(words[0], "raftworks", "{command}");
-    let output = Command::new(env!("CARGO_BIN_EXE_raftworks"))
+    let path = folder.join("output.txt");
+    let output = File::create(&path).expect("an output file");
+    Command::new(env!("CARGO_BIN_EXE_raftworks"))
         .args(&words[1..])
-        .current_dir(root)
-        .output()
+        .current_dir(folder)
+        .stdout(output.try_clone().expect("a second handle"))
+        .stderr(output)
+        .status()
         .expect("the command runs");
-    let mut printed = stdout(&output);
-    printed.push_str(&crate::common::stderr(&output));
-    let lines: Vec<&str> = printed.lines().collect();
-    assert!(
-        matches(shown, &lines),
-        "{command} printed\n{printed}\nand not\n{}",
-        shown.join("\n")
-    );
+    std::fs::read_to_string(path).expect("the output")
 }
 
-/// The words that `--help` lists: commands by their column, options by hyphens.
-fn commands() -> Vec<String> {
-    let help = stdout(&raftworks(&["--help"]));
-    let lines = help.lines().skip_while(|line| *line != "Commands:").skip(1);
+/// Checks that `reference` has a section with every option of each subcommand of `parent`, and
+/// returns the number of subcommands.
+fn check_subcommands(reference: &str, parent: &[&str]) -> usize {
+    let help = |command: &[&str]| stdout(&raftworks(&[command, &["-h"]].concat()));
+    let text = help(parent);
+    let lines = text.lines().skip_while(|line| *line != "Commands:").skip(1);
     let names = lines
         .take_while(|line| !line.is_empty())
         .filter_map(|line| line.split_whitespace().next());
-    let names = names.filter(|name| *name != "help");
-    names.map(str::to_owned).collect()
+    let mut count = 0;
+    for name in names.filter(|name| *name != "help") {
+        let command = [parent, &[name]].concat();
+        let heading = format!("# {}\n", command.join(" "));
+        let (_, rest) = reference.split_once(&heading).expect(&heading);
+        let section = rest.split("\n## ").next().unwrap_or_default();
+        let text = help(&command);
+        let options = text
+            .lines()
+            .filter(|line| line.trim_start().starts_with('-'));
+        let options =
+            options.filter_map(|line| line.split(' ').find(|word| word.starts_with("--")));
+        for option in options.filter(|option| *option != "--help") {
+            let documented = [' ', '`'].map(|end| format!("`{option}{end}"));
+            assert!(
+                documented.iter().any(|text| section.contains(text)),
+                "{command:?} {option} is not in docs/cli.md"
+            );
+        }
+        count += 1 + check_subcommands(reference, &command);
+    }
+    count
 }
 
 #[test]
 fn every_command_and_option_is_documented() {
-    let commands = commands();
-    assert!(commands.len() >= 4, "{commands:?}");
-    for command in commands {
-        assert!(
-            DOCUMENT.contains(&format!("raftworks {command}")),
-            "{command} is not in docs/cli.md"
-        );
-        let help = stdout(&raftworks(&[&command, "-h"]));
-        let words = help
-            .split_whitespace()
-            .filter(|word| word.starts_with("--"));
-        for word in words {
-            let option = word.trim_end_matches([',', '.', ')', ']']);
-            let known = option == "--help" || DOCUMENT.contains(option);
-            assert!(known, "{command} {option} is not in docs/cli.md");
-        }
-    }
+    assert!(check_subcommands(&read("docs/cli.md"), &[]) > 20);
 }

@@ -1,4 +1,4 @@
-//! `raftworks explore`, `merge` and `shrink` as a user, and a machine among many,
+//! `raftworks fuzz`, `merge` and `shrink` as a user, and a machine among many,
 //! meet them.
 
 use std::fs;
@@ -7,24 +7,40 @@ use crate::common::{file, json, json_lines, place, raftworks, scenario, stderr, 
 use serde_json::Value;
 
 /// Many seeds of a swarm whose servers vote twice: some of them go wrong.
-const BROKEN: [&str; 4] = ["--seeds", "0..40", "--rule-off", "one-vote"];
+const BROKEN: [&str; 4] = ["--seeds", "0..40", "--disable-rule", "one-vote"];
 
-fn explore(more: &[&str]) -> Value {
-    let mut arguments = vec!["explore", "--json"];
+fn fuzz(more: &[&str]) -> Value {
+    let mut arguments = vec!["fuzz", "--json"];
     arguments.extend(more);
     json(&arguments)
 }
 
 #[test]
 fn what_comes_out_does_not_depend_on_threads_or_chunks() {
-    let one = explore(&["--seeds", "3..43", "--threads", "1", "--chunk", "1000"]);
-    let many = explore(&["--seeds", "3..43", "--threads", "3", "--chunk", "7"]);
+    let one = fuzz(&[
+        "--seeds",
+        "3..43",
+        "--threads",
+        "1",
+        "--chunk",
+        "1000",
+        "--coverage",
+    ]);
+    let many = fuzz(&[
+        "--seeds",
+        "3..43",
+        "--threads",
+        "3",
+        "--chunk",
+        "7",
+        "--coverage",
+    ]);
     assert_eq!(one, many);
     assert_eq!(one["ok"], true, "{one:#}");
     assert_eq!(one["seeds"], 40);
     assert_eq!(one["source"], "swarm");
     assert_eq!(one["missing"], serde_json::json!([]));
-    let other = explore(&["--seeds", "4..44"]);
+    let other = fuzz(&["--seeds", "4..44"]);
     assert_ne!(one["digest"], other["digest"]);
     let events = one["events"].as_u64().expect("a number");
     assert!(events > 10_000, "{events}");
@@ -44,21 +60,23 @@ fn what_comes_out_does_not_depend_on_threads_or_chunks() {
 
 #[test]
 fn what_goes_wrong_is_reported_with_its_seed() {
-    let output = raftworks(&[&["explore"], &BROKEN[..]].concat());
+    let output = raftworks(&[&["fuzz"], &BROKEN[..]].concat());
     assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
     let text = stdout(&output);
     assert!(
-        text.starts_with("swarm without one-vote: 40 of the seeds 0..40, "),
+        text.starts_with("swarm without one-vote, seeds 0..40: 40 runs, "),
         "{text}"
     );
-    assert!(text.contains(" per second on "), "{text}");
-    let outcome = explore(&BROKEN);
+    assert!(text.contains(" events/s on "), "{text}");
+    let outcome = fuzz(&BROKEN);
     let failures = outcome["failures"].as_array().expect("failures");
     let first = &failures[0];
     assert_eq!(first["property"], "One Vote per Term", "{first}");
     let line = format!(
-        "seed {}, after event {} at {} \u{b5}s: One Vote per Term: ",
-        first["seed"], first["event"], first["time_us"]
+        "seed {}, event {} at {}: One Vote per Term: ",
+        first["seed"],
+        first["event"],
+        raftworks_view::words::time(first["time_us"].as_u64().expect("a time"))
     );
     assert!(text.contains(&line), "{line} is not in\n{text}");
     let seeds: Vec<u64> = failures.iter().filter_map(|f| f["seed"].as_u64()).collect();
@@ -68,10 +86,10 @@ fn what_goes_wrong_is_reported_with_its_seed() {
 #[test]
 fn messages_are_protected_in_every_cluster() {
     let signed = ["--seeds", "0..20", "--protection", "signatures"];
-    let outcome = explore(&signed);
+    let outcome = fuzz(&signed);
     assert_eq!(outcome["ok"], true, "{outcome:#}");
     assert_eq!(outcome["source"], "swarm with protection signatures");
-    assert_ne!(outcome["digest"], explore(&signed[..2])["digest"]);
+    assert_ne!(outcome["digest"], fuzz(&signed[..2])["digest"]);
 }
 
 /// Ranges are spread over machines and added up: it is the same as on one.
@@ -81,8 +99,15 @@ fn ranges_that_several_machines_explored_are_added_up() {
     let mut files = Vec::new();
     for (number, seeds) in parts.iter().enumerate() {
         let path = place(&format!("part-{number}.jsonl"));
-        let arguments = ["--seeds", seeds, "--rule-off", "one-vote", "--chunk", "5"];
-        explore(&[&arguments[..], &["--json-lines", &path]].concat());
+        let arguments = [
+            "--seeds",
+            seeds,
+            "--disable-rule",
+            "one-vote",
+            "--chunk",
+            "5",
+        ];
+        fuzz(&[&arguments[..], &["--json-lines", &path]].concat());
         files.push(path);
     }
     let merge = |files: &[&String], more: &[&str]| {
@@ -97,7 +122,7 @@ fn ranges_that_several_machines_explored_are_added_up() {
     let all: Vec<&String> = files.iter().collect();
     let merged = merge(&all, &["--json"]);
     assert_eq!(merged.status.code(), Some(1), "some seeds failed");
-    let (merged, whole) = (read(&merged), explore(&BROKEN));
+    let (merged, whole) = (read(&merged), fuzz(&BROKEN));
     assert_eq!(merged, whole, "whatever the order of the files");
     assert_eq!(read(&merge(&[all[2], all[0], all[1]], &["--json"])), whole);
 
@@ -113,10 +138,10 @@ fn ranges_that_several_machines_explored_are_added_up() {
 
     // Parts that overlap, or that are of another kind, cannot be added up.
     let overlap = place("overlap.jsonl");
-    explore(&[
+    fuzz(&[
         "--seeds",
         "10..20",
-        "--rule-off",
+        "--disable-rule",
         "one-vote",
         "--json-lines",
         &overlap,
@@ -129,11 +154,11 @@ fn ranges_that_several_machines_explored_are_added_up() {
         stderr(&output)
     );
     let other = place("other-kind.jsonl");
-    explore(&["--seeds", "50..52", "--json-lines", &other]);
+    fuzz(&["--seeds", "50..52", "--json-lines", &other]);
     let output = merge(&[all[0], &other], &[]);
     assert_eq!(output.status.code(), Some(2));
     assert!(
-        stderr(&output).contains("cannot be added up"),
+        stderr(&output).contains("cannot merge"),
         "{}",
         stderr(&output)
     );
@@ -142,7 +167,7 @@ fn ranges_that_several_machines_explored_are_added_up() {
 #[test]
 fn what_must_be_there_and_is_not_makes_the_exit_code_1() {
     let path = place("some.jsonl");
-    explore(&["--seeds", "0..10", "--json-lines", &path]);
+    fuzz(&["--seeds", "0..10", "--json-lines", &path]);
     assert_eq!(raftworks(&["merge", &path]).status.code(), Some(0));
     let exact = raftworks(&["merge", &path, "--seeds", "2..10"]);
     assert_eq!(exact.status.code(), Some(0), "{}", stdout(&exact));
@@ -159,11 +184,11 @@ fn what_must_be_there_and_is_not_makes_the_exit_code_1() {
     );
     let empty = file("empty.jsonl", b"");
     assert_eq!(raftworks(&["merge", &empty]).status.code(), Some(2));
-    let wrong = file("not-lines.jsonl", b"{\"explore\": 7}\n");
+    let wrong = file("not-lines.jsonl", b"{\"fuzz\": 7}\n");
     let output = raftworks(&["merge", &wrong]);
     assert_eq!(output.status.code(), Some(2));
     assert!(
-        stderr(&output).contains(":1: expected a line of version 1"),
+        stderr(&output).contains("(format version 1)"),
         "{}",
         stderr(&output)
     );
@@ -183,13 +208,13 @@ fn an_exploration_goes_on_where_it_was_interrupted() {
         "--json-lines",
         &path,
     ];
-    let whole = explore(&arguments);
+    let whole = fuzz(&arguments);
     let text = fs::read_to_string(&path).expect("the lines");
     let lines: Vec<&str> = text.lines().collect();
     assert_eq!(lines.len(), 6);
     let cut = format!("{}\n{}\n{}", lines[4], lines[1], &lines[2][..40]);
     fs::write(&path, cut).expect("a file");
-    let resumed = explore(&[&arguments[..], &["--resume"]].concat());
+    let resumed = fuzz(&[&arguments[..], &["--resume"]].concat());
     assert_eq!(resumed, whole);
     let lines = json_lines(&path);
     let mut starts: Vec<u64> = lines
@@ -201,17 +226,17 @@ fn an_exploration_goes_on_where_it_was_interrupted() {
     assert_eq!(starts, [0, 5, 10, 15, 20, 25]);
 
     // Nothing is left to do, and a file of something else is not touched.
-    assert_eq!(explore(&[&arguments[..], &["--resume"]].concat()), whole);
+    assert_eq!(fuzz(&[&arguments[..], &["--resume"]].concat()), whole);
     let other = [
-        &["explore"],
+        &["fuzz"],
         &arguments[..],
-        &["--resume", "--rule-off", "one-vote"],
+        &["--resume", "--disable-rule", "one-vote"],
     ]
     .concat();
     let output = raftworks(&other);
     assert_eq!(output.status.code(), Some(2));
     assert!(
-        stderr(&output).contains("the file is of swarm by engine"),
+        stderr(&output).contains("from results of \"swarm\""),
         "{}",
         stderr(&output)
     );
@@ -227,7 +252,7 @@ fn an_interrupt_ends_it_cleanly() {
     let _ = fs::remove_file(&path);
     let mut child = Command::new(env!("CARGO_BIN_EXE_raftworks"))
         .args([
-            "explore",
+            "fuzz",
             "--seeds",
             "0..100000000",
             "--chunk",
@@ -271,11 +296,11 @@ fn an_interrupt_ends_it_cleanly() {
 /// The seeds of a scenario of one's own, and what it expects.
 #[test]
 fn a_scenario_is_explored_with_its_expectations() {
-    let good = raftworks(&["explore", &scenario("leader-crash"), "--seeds", "0..20"]);
+    let good = raftworks(&["fuzz", &scenario("leader-crash"), "--seeds", "0..20"]);
     assert_eq!(good.status.code(), Some(0), "{}", stdout(&good));
     let text = b"servers 3\nuntil 1s\nexpect leader 1 by 1s\n";
     let path = file("server-1-leads.raft", text);
-    let outcome = explore(&[&path, "--seeds", "0..20"]);
+    let outcome = fuzz(&[&path, "--seeds", "0..20"]);
     let failing = outcome["failing"].as_u64().expect("a number");
     assert!(failing > 5 && failing < 20, "servers are alike: {failing}");
     let first = &outcome["failures"][0];
@@ -292,7 +317,7 @@ fn a_scenario_is_explored_with_its_expectations() {
 fn failures_become_small_scenarios_that_show_them() {
     let folder = place("small");
     let _ = fs::remove_dir_all(&folder);
-    let arguments = [&["explore"], &BROKEN[..], &["--shrink", &folder]].concat();
+    let arguments = [&["fuzz"], &BROKEN[..], &["--shrink", &folder]].concat();
     assert_eq!(raftworks(&arguments).status.code(), Some(1));
     let files: Vec<String> = fs::read_dir(&folder)
         .expect("the folder")
@@ -324,7 +349,7 @@ fn a_scenario_of_ones_own_is_made_small() {
     let output = raftworks(&["shrink", &path]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     assert!(
-        stderr(&output).contains("0 steps, 2 servers, "),
+        stderr(&output).contains("shrunk to 0 steps and 2 servers in "),
         "{}",
         stderr(&output)
     );
@@ -343,9 +368,9 @@ fn a_scenario_of_ones_own_is_made_small() {
     assert_eq!(fs::read_to_string(&to).expect("the file"), small);
     assert_eq!(raftworks(&["run", &to]).status.code(), Some(0));
 
-    let first = raftworks(&["shrink", &path, "--runs", "3"]);
+    let first = raftworks(&["shrink", &path, "--max-runs", "3"]);
     assert!(
-        stderr(&first).contains("stopped before nothing was left"),
+        stderr(&first).contains("(stopped early)"),
         "{}",
         stderr(&first)
     );
@@ -369,23 +394,39 @@ fn a_scenario_of_ones_own_is_made_small() {
 #[test]
 fn what_makes_no_sense_is_refused() {
     for arguments in [
-        &["explore"][..],
-        &["explore", "--seeds", "9..3"],
-        &["explore", "--seeds", "0..9", "--rule-off", "no-such-rule"],
-        &["explore", "--seeds", "0..9", "--threads", "0"],
-        &["explore", "--seeds", "0..9", "--chunk", "0"],
-        &["explore", "--seeds", "0..9", "--resume"],
+        &["fuzz"][..],
         &[
-            "explore",
+            "fuzz",
+            &scenario("welcome"),
+            "--seeds=0..1",
+            "--profile=fixed",
+        ],
+        &["fuzz", "--seeds", "9..3"],
+        &["fuzz", "--seeds", "0..9", "--disable-rule", "no-such-rule"],
+        &["fuzz", "--seeds", "0..9", "--threads", "0"],
+        &["fuzz", "--seeds", "0..9", "--chunk", "0"],
+        &["fuzz", "--seeds", "0..9", "--resume"],
+        &[
+            "fuzz",
             "--seeds",
             "0..9",
             "--json-lines",
             "/no/such/folder/x.jsonl",
         ],
-        &["explore", "no-such-file.raft", "--seeds", "0..9"],
+        &["fuzz", "no-such-file.raft", "--seeds", "0..9"],
     ] {
         let output = raftworks(arguments);
         assert_eq!(output.status.code(), Some(2), "{arguments:?}");
         assert!(!stderr(&output).is_empty(), "{arguments:?}");
     }
+}
+
+#[test]
+fn failing_seeds_that_are_not_listed_are_counted() {
+    let arguments = ["--seeds", "0..200", "--disable-rule", "one-vote"];
+    let failing = fuzz(&arguments)["failing"].as_u64().expect("a number");
+    assert!(failing > 100, "more than one record can store");
+    let text = stdout(&raftworks(&[&["fuzz"], &arguments[..]].concat()));
+    let expected = format!("and {} more seeds\n", failing - 20);
+    assert!(text.contains(&expected), "{text}");
 }

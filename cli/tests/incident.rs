@@ -27,7 +27,7 @@ fn two_leaders_are_explained_by_both_votes_and_the_crash() {
 fn liveness_is_searched_for_like_any_property() {
     let file = reported("settle-is-judged");
     let code = |name| {
-        raftworks(&["explore", &file, "--seeds=1..3", "--property", name])
+        raftworks(&["fuzz", &file, "--seeds=1..3", "--property", name])
             .status
             .code()
     };

@@ -18,7 +18,7 @@ fn a_link_leads_back_to_the_same_run() {
         &file,
         "--at",
         "1s",
-        "--page",
+        "--base-url",
         "https://example.org/",
     ]));
     assert!(link.starts_with("https://example.org/#v=2&engine="));
@@ -50,12 +50,12 @@ fn what_a_reader_did_happens_again_and_another_engine_is_told() {
 #[test]
 fn a_wrong_link_is_refused_with_its_reason() {
     let table = [
-        ("https://example.org/", "behind its #"),
+        ("https://example.org/", "no # fragment"),
         ("#v=9&scenario=welcome", "version"),
-        ("#v=2&scenario=nowhere", "expected one of"),
+        ("#v=2&scenario=nowhere", "name of a built-in scenario"),
         (
             "#v=2&engine=0.1.0&scenario=welcome&seed=1",
-            "end is missing",
+            "link is truncated",
         ),
     ];
     for (link, says) in table {
@@ -64,7 +64,7 @@ fn a_wrong_link_is_refused_with_its_reason() {
         assert!(stderr(&output).contains(says), "{}", stderr(&output));
     }
     let late = raftworks(&["link", &scenario("welcome"), "--at", "1000s"]);
-    assert!(stderr(&late).contains("where the scenario ends"));
+    assert!(stderr(&late).contains("after the end of the scenario"));
     let both = raftworks(&["run", &scenario("welcome"), "--link", "#v=2"]);
     assert_eq!(both.status.code(), Some(2));
 }

@@ -1,4 +1,4 @@
-//! `raftworks trace` and `raftworks import` as a user and another program meet them.
+//! `raftworks trace` and `raftworks check-trace` as a user and another program meet them.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -20,10 +20,10 @@ fn trace(name: &str, format: &str) -> String {
 }
 
 fn verdicts(outcome: &Value) -> BTreeMap<String, String> {
-    let claims = outcome["claims"].as_array().expect("claims").iter();
+    let claims = outcome["properties"].as_array().expect("claims").iter();
     let text = |value: &Value| value.as_str().expect("text").to_owned();
     claims
-        .map(|c| (text(&c["claim"]), text(&c["verdict"])))
+        .map(|c| (text(&c["property"]), text(&c["verdict"])))
         .collect()
 }
 
@@ -31,11 +31,11 @@ fn verdicts(outcome: &Value) -> BTreeMap<String, String> {
 fn every_scenario_is_traced_and_replays_to_the_same_events() {
     for name in scenarios() {
         let path = trace(&name, "raftworks");
-        let outcome = json(&["import", &path, "--json"]);
+        let outcome = json(&["check-trace", &path, "--json"]);
         // Where a quorum is gone for ever, committed entries are lost, and a trace shows it.
         let keeps_all = name != "quorum-gone";
         assert_eq!(outcome["ok"], keeps_all, "{name}: {outcome:#}");
-        assert_eq!(outcome["kind"], "raftworks");
+        assert_eq!(outcome["format"], "raftworks");
         assert_eq!(outcome["replay"]["same"], true);
         assert_eq!(outcome["replay"]["same_engine"], true);
         let run = json(&["run", &scenario(&name), "--json"]);
@@ -51,11 +51,11 @@ fn every_scenario_is_traced_and_replays_to_the_same_events() {
 /// What is observed from a whole run is enough to judge every claim.
 #[test]
 fn a_run_of_ours_says_enough_for_every_claim() {
-    let outcome = json(&["import", &trace("leader-crash", "raftworks"), "--json"]);
+    let outcome = json(&["check-trace", &trace("leader-crash", "raftworks"), "--json"]);
     let verdicts = verdicts(&outcome);
     assert_eq!(verdicts.len(), CLAIMS.len());
     assert!(
-        verdicts.values().all(|verdict| verdict == "held"),
+        verdicts.values().all(|verdict| verdict == "passed"),
         "{verdicts:?}"
     );
 }
@@ -66,7 +66,7 @@ fn what_a_reader_does_is_in_the_trace() {
     let action = "40 at 200ms crash 2";
     let file = scenario("clean-election");
     raftworks(&[
-        "trace", &file, "--do", action, "--seed", "9", "--until", "1s", "-o", &path,
+        "trace", &file, "--action", action, "--seed", "9", "--until", "1s", "-o", &path,
     ]);
     let lines = json_lines(&path);
     assert_eq!(lines[0]["seed"], "9");
@@ -76,8 +76,8 @@ fn what_a_reader_does_is_in_the_trace() {
         .find(|line| line["author"] == "reader")
         .expect("the action");
     assert_eq!(acted["action"], "crash 2");
-    assert_eq!(json(&["import", &path, "--json"])["ok"], true);
-    let output = raftworks(&["trace", &file, "--do", "crash 2"]);
+    assert_eq!(json(&["check-trace", &path, "--json"])["ok"], true);
+    let output = raftworks(&["trace", &file, "--action", "crash 2"]);
     assert_eq!(output.status.code(), Some(2), "no number, no time");
 }
 
@@ -95,11 +95,11 @@ fn the_first_line_that_differs_is_reported() {
         .expect("one");
     let mut changed = lines.clone();
     changed[place]["to"] = serde_json::json!({ "server": 99 });
-    let output = raftworks(&["import", &write("changed.jsonl", &changed)]);
+    let output = raftworks(&["check-trace", &write("changed.jsonl", &changed)]);
     assert_eq!(output.status.code(), Some(1));
     let text = stdout(&output);
     let expected = format!(
-        "line {} differs, after {} events: to.server is 99, and ",
+        "line {} differs after {} matching events: to.server is 99, expected ",
         place + 1,
         place - 1
     );
@@ -107,27 +107,27 @@ fn the_first_line_that_differs_is_reported() {
 
     let mut missing = lines.clone();
     missing.remove(place);
-    let outcome = json(&["import", &write("missing.jsonl", &missing), "--json"]);
+    let outcome = json(&["check-trace", &write("missing.jsonl", &missing), "--json"]);
     assert_eq!(outcome["replay"]["line"], place + 1);
     assert_eq!(outcome["ok"], false);
 
     let short = &lines[..lines.len() - 1];
-    let text = stdout(&raftworks(&["import", &write("short.jsonl", short)]));
-    assert!(text.contains("breaks off before its end"), "{text}");
+    let text = stdout(&raftworks(&["check-trace", &write("short.jsonl", short)]));
+    assert!(text.contains("the trace is truncated"), "{text}");
 
     let early = [short, &lines[lines.len() - 1..]].concat();
     let mut early = early;
     early.remove(lines.len() - 2);
-    let text = stdout(&raftworks(&["import", &write("early.jsonl", &early)]));
-    assert!(text.contains("another event follows here"), "{text}");
+    let text = stdout(&raftworks(&["check-trace", &write("early.jsonl", &early)]));
+    assert!(text.contains("the replay continues"), "{text}");
 
     let mut other = lines;
     other[0]["engine"] = serde_json::json!("0123456789abcdef");
     other[place]["time_us"] = serde_json::json!(1);
-    let text = stdout(&raftworks(&["import", &write("other.jsonl", &other)]));
-    assert!(text.contains("behaved otherwise than this one"), "{text}");
+    let text = stdout(&raftworks(&["check-trace", &write("other.jsonl", &other)]));
+    assert!(text.contains("a different simulator version"), "{text}");
     assert!(
-        text.contains("Election Safety: held"),
+        text.contains("Election Safety: passed"),
         "it is judged all the same: {text}"
     );
 }
@@ -143,39 +143,47 @@ fn what_cannot_be_read_is_refused_with_its_line() {
     let wrong = header.replace("\"seed\":\"3\"", "\"seed\":\"many\"");
     let typo = header.replace("servers 5", "srvers 5");
     for (text, why) in [
-        ("", ":0: expected a trace"),
-        ("not json\n", ":1: it is not JSON"),
-        (deep.as_str(), ":1: it nests too deeply"),
-        (long.as_str(), ":1: the line has more than a mebibyte"),
-        ("{\"server\": 1}\n[1]\n", ":2: expected an object"),
+        ("", "the trace is empty"),
+        ("not json\n", "invalid JSON"),
+        (deep.as_str(), "nested too deeply"),
+        (long.as_str(), "longer than 1 MiB"),
+        ("{\"server\": 1}\n[1]\n", "expected a JSON object"),
         (
             "{\"server\": 1}\n{\"term\": 1}\n",
-            ":2: expected a \u{201c}server\u{201d}",
+            "missing field \u{201c}server\u{201d}",
         ),
         (
             "{\"server\": 1, \"term\": -1}\n",
-            "as \u{201c}term\u{201d}, found -1",
+            "for \u{201c}term\u{201d}, found -1",
         ),
         (
             "{\"trace\": \"another\"}\n",
-            ":1: this is a trace of another program",
+            "a format other than raftworks",
         ),
-        (newer.as_str(), ":1: this is version 2 of the format"),
-        (wrong.as_str(), "expected digits as \u{201c}seed\u{201d}"),
-        (typo.as_str(), "did you mean \u{201c}servers\u{201d}"),
+        (newer.as_str(), "unsupported trace version 2"),
+        (wrong.as_str(), "string of digits for \u{201c}seed\u{201d}"),
+        (typo.as_str(), "did you mean \"servers\""),
         (
             "{\"nid\": \"1\", \"state\": {}, \"name\": \"Ready\"}\n",
             "\u{201c}state.term\u{201d}",
         ),
     ] {
         let path = file("unreadable.jsonl", text.as_bytes());
-        let output = raftworks(&["import", &path]);
+        let output = raftworks(&["check-trace", &path]);
         assert_eq!(output.status.code(), Some(2), "{why}: {}", stdout(&output));
-        assert!(stderr(&output).contains(why), "{why}: {}", stderr(&output));
+        let message = stderr(&output);
+        assert!(message.contains(why), "{why}: {message}");
+        // The error is always in the last line, and long lines are not printed in full.
+        let position = format!("unreadable.jsonl:{}:", text.lines().count());
+        assert!(
+            text.is_empty() || text == typo || message.contains(&position),
+            "{message}"
+        );
+        assert!(message.len() < 1000, "{why}");
     }
     if cfg!(unix) {
-        let output = raftworks(&["import", "/dev/zero"]);
-        assert!(stderr(&output).contains(":1: the line has more than a mebibyte"));
+        let output = raftworks(&["check-trace", "/dev/zero"]);
+        assert!(stderr(&output).contains("longer than 1 MiB"));
     }
 }
 
@@ -184,7 +192,7 @@ fn what_cannot_be_read_is_refused_with_its_line() {
 #[test]
 fn traces_of_version_1_stay_readable() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden/trace-v1.jsonl");
-    let outcome = json(&["import", path, "--json"]);
+    let outcome = json(&["check-trace", path, "--json"]);
     let replay = &outcome["replay"];
     assert!(
         replay["same"] == true || replay["same_engine"] == false,
@@ -198,7 +206,7 @@ fn traces_of_version_1_stay_readable() {
         "Log Matching",
         "Commits Agree",
     ] {
-        assert_eq!(verdicts[claim], "held", "{outcome:#}");
+        assert_eq!(verdicts[claim], "passed", "{outcome:#}");
     }
     assert!(
         outcome["observations"]
@@ -222,7 +230,7 @@ fn the_example_with_a_bug_is_judged_as_the_document_says() {
     let verdict = after.split("```text\n").nth(1);
     let verdict = verdict.and_then(|rest| rest.split("```").next());
     let path = file("example-bug.jsonl", example.as_bytes());
-    let output = raftworks(&["import", &path]);
+    let output = raftworks(&["check-trace", &path]);
     assert_eq!(output.status.code(), Some(1));
     let told = stdout(&output);
     let told: Vec<&str> = told.lines().collect();
@@ -235,11 +243,11 @@ fn the_example_with_a_bug_is_judged_as_the_document_says() {
 fn the_example_of_the_document_is_read_and_judged() {
     let (example, _) = example(1);
     let path = file("example.jsonl", example.as_bytes());
-    let outcome = json(&["import", &path, "--json"]);
-    assert_eq!(outcome["kind"], "observations");
+    let outcome = json(&["check-trace", &path, "--json"]);
+    assert_eq!(outcome["format"], "observations");
     assert_eq!(outcome["observations"], 5);
-    assert_eq!(verdicts(&outcome)["Election Safety"], "held");
-    assert_eq!(verdicts(&outcome)["Commits Agree"], "not-judged");
+    assert_eq!(verdicts(&outcome)["Election Safety"], "passed");
+    assert_eq!(verdicts(&outcome)["Commits Agree"], "not-checked");
 
     // The same with a second leader of the term.
     let second = "{\"server\": \"b\", \"role\": \"leader\"}\n";
@@ -247,7 +255,7 @@ fn the_example_of_the_document_is_read_and_judged() {
         "example-wrong.jsonl",
         format!("{example}{second}").as_bytes(),
     );
-    let output = raftworks(&["import", &path]);
+    let output = raftworks(&["check-trace", &path]);
     assert_eq!(output.status.code(), Some(1));
     let expected = "Election Safety: violated\n    line 6: servers a and b both lead term 1\n";
     assert!(stdout(&output).contains(expected), "{}", stdout(&output));
@@ -256,11 +264,17 @@ fn the_example_of_the_document_is_read_and_judged() {
 #[test]
 fn a_trace_of_which_nothing_is_judged_is_no_success() {
     let path = file("silent.jsonl", b"{\"server\": \"a\", \"term\": 1}\n");
-    let output = raftworks(&["import", &path]);
+    let output = raftworks(&["check-trace", &path]);
     assert_eq!(output.status.code(), Some(1));
     let told = stdout(&output);
-    assert!(told.contains("observations, 1 observation\n"), "{told}");
-    assert!(told.ends_with("nothing was judged.\n"), "{told}");
+    assert!(
+        told.starts_with("1 observation, format: observations\n"),
+        "{told}"
+    );
+    assert!(
+        told.ends_with("FAILED: the trace has too little data to check any property\n"),
+        "{told}"
+    );
 }
 
 /// Every name that is written is in the document, and every claim.
@@ -268,9 +282,9 @@ fn a_trace_of_which_nothing_is_judged_is_no_success() {
 fn every_name_is_documented() {
     let document = include_str!("../../docs/trace.md");
     let path = trace("snapshot", "raftworks");
-    let outcome = json(&["import", &path, "--json"]);
+    let outcome = json(&["check-trace", &path, "--json"]);
     let mut names: Vec<String> = Vec::new();
-    for object in [&outcome, &outcome["replay"], &outcome["claims"][0]] {
+    for object in [&outcome, &outcome["replay"], &outcome["properties"][0]] {
         names.extend(object.as_object().expect("an object").keys().cloned());
     }
     let lines = json_lines(&path);

@@ -122,8 +122,8 @@ fn check(name: &str, lines: &[Value], seen: &mut BTreeMap<String, u64>) {
 fn judge(name: &str) {
     let text = std::fs::read_to_string(scenario(name)).expect("a scenario");
     if !text.contains("rule ") {
-        let outcome = json(&["import", &place(&format!("{name}.etcd")), "--json"]);
-        assert_eq!(outcome["ok"], true, "{name}: {:#}", outcome["claims"]);
+        let outcome = json(&["check-trace", &place(&format!("{name}.etcd")), "--json"]);
+        assert_eq!(outcome["ok"], true, "{name}: {:#}", outcome["properties"]);
     }
 }
 
@@ -149,15 +149,15 @@ fn every_scenario_is_told_in_order_in_etcd_rafts_words() {
 #[test]
 fn a_trace_in_etcd_rafts_words_can_be_judged() {
     etcd("leader-crash");
-    let outcome = json(&["import", &place("leader-crash.etcd"), "--json"]);
-    assert_eq!(outcome["kind"], "etcd-tla");
+    let outcome = json(&["check-trace", &place("leader-crash.etcd"), "--json"]);
+    assert_eq!(outcome["format"], "etcd-tla");
     assert_eq!(outcome["ok"], true, "{outcome:#}");
-    let held: Vec<&str> = outcome["claims"]
+    let held: Vec<&str> = outcome["properties"]
         .as_array()
         .expect("claims")
         .iter()
-        .filter(|claim| claim["verdict"] == "held")
-        .filter_map(|claim| claim["claim"].as_str())
+        .filter(|claim| claim["verdict"] == "passed")
+        .filter_map(|claim| claim["property"].as_str())
         .collect();
     for claim in [
         "Election Safety",
@@ -194,21 +194,21 @@ fn a_log_of_etcd_raft_is_read_as_it_is() {
         line("1", "Commit", "Leader", (2, "1", 4), 4),
     ];
     let good = file("etcd-good.ndjson", lines.join("\n").as_bytes());
-    let outcome = json(&["import", &good, "--json"]);
-    assert_eq!(outcome["kind"], "etcd-tla");
+    let outcome = json(&["check-trace", &good, "--json"]);
+    assert_eq!(outcome["format"], "etcd-tla");
     assert_eq!(outcome["observations"], 8);
     assert_eq!(outcome["ok"], true, "{outcome:#}");
 
     lines.push(line("2", "Ready", "Follower", (2, "2", 3), 3));
     lines.push(line("1", "Ready", "Leader", (2, "1", 5), 3));
     let bad = file("etcd-bad.ndjson", lines.join("\n").as_bytes());
-    let output = raftworks(&["import", &bad]);
+    let output = raftworks(&["check-trace", &bad]);
     assert_eq!(output.status.code(), Some(1));
     let text = stdout(&output);
     for part in [
-        "line 10: server 2 votes for 2 in term 2, and voted for 1",
+        "line 10: server 2 votes for 2 in term 2 after voting for 1",
         "line 11: server 1, leader of term 2, removed its entry 4",
-        "line 11: server 1 calls entry 5 committed, but ends at 3",
+        "line 11: server 1 has commit index 5, but its log ends at 3",
     ] {
         assert!(text.contains(part), "{part} is not in\n{text}");
     }

@@ -9,7 +9,7 @@ fn trace(name: &str) -> String {
 
 /// What is violated, as it is told.
 fn violations(path: &str) -> Vec<String> {
-    let output = raftworks(&["import", path]);
+    let output = raftworks(&["check-trace", path]);
     let text = stdout(&output);
     let lines: Vec<&str> = text.lines().collect();
     let violated = lines.windows(2).filter_map(|pair| {
@@ -31,21 +31,21 @@ fn who_leads_or_commits_alone_is_found() {
     assert_eq!(
         violations(&trace("commit-alone.jsonl")),
         [
-            "Committed by a Majority, line 8: server a commits entry 1, which is missing at b, c (2 of 3 voters)"
+            "Committed by a Majority, line 8: server a commits entry 1, which is missing on b, c (2 of 3 voters)"
         ]
     );
     assert_eq!(
         violations(&trace("leader-alone.jsonl")),
         [
             &format!("{elected} a leads term 1 without the votes of b, c (2 of 3 voters)"),
-            "Committed by a Majority, line 6: server a commits entry 1, which is missing at b, c (2 of 3 voters)",
+            "Committed by a Majority, line 6: server a commits entry 1, which is missing on b, c (2 of 3 voters)",
         ]
     );
     assert_eq!(
         violations(&trace("commit-alone.ndjson")),
         [
             &format!("{elected} 1 leads term 1 without the votes of 2, 3 (2 of 3 voters)"),
-            "Committed by a Majority, line 7: server 1 commits entry 1, which is missing at 2, 3 (2 of 3 voters)",
+            "Committed by a Majority, line 7: server 1 commits entry 1, which is missing on 2, 3 (2 of 3 voters)",
         ]
     );
 }
@@ -100,16 +100,16 @@ fn a_healthy_run_of_etcd_raft_raises_no_alarm() {
     };
     let healthy = file("healthy.ndjson", text(&lines).as_bytes());
     assert_eq!(violations(&healthy), [""; 0]);
-    let outcome = json(&["import", &healthy, "--json"]);
-    let claims = outcome["claims"].as_array().expect("claims");
+    let outcome = json(&["check-trace", &healthy, "--json"]);
+    let claims = outcome["properties"].as_array().expect("claims");
     for name in ["Elected by a Majority", "Committed by a Majority"] {
         let claim = claims
             .iter()
-            .find(|claim| claim["claim"] == name)
+            .find(|claim| claim["property"] == name)
             .expect("a claim");
         assert_eq!(
-            (&claim["verdict"], &claim["looks"]),
-            (&json!("held"), &json!(1)),
+            (&claim["verdict"], &claim["checks"]),
+            (&json!("passed"), &json!(1)),
             "{claim}"
         );
     }
@@ -125,21 +125,14 @@ fn names_that_mean_nothing_are_told_once() {
     let text = "{\"server\": 1, \"state\": \"leader\", \"commitIndex\": 3, \"colour\": 1}\n\
                 {\"server\": 1, \"state\": \"leader\", \"rolle\": 7}\n";
     let path = file("names.jsonl", text.as_bytes());
-    let told = stdout(&raftworks(&["import", &path]));
-    let told: Vec<&str> = told
-        .lines()
-        .filter(|line| line.starts_with("line "))
-        .collect();
-    let left_out = "means nothing here and is left out";
+    let warnings = crate::common::stderr(&raftworks(&["check-trace", &path]));
     assert_eq!(
-        told,
+        warnings.lines().collect::<Vec<_>>(),
         [
-            format!("line 1: \u{201c}colour\u{201d} {left_out}"),
-            format!(
-                "line 1: \u{201c}commitIndex\u{201d} {left_out}; did you mean \u{201c}commit_index\u{201d}?"
-            ),
-            format!("line 1: \u{201c}state\u{201d} {left_out}; did you mean \u{201c}role\u{201d}?"),
-            format!("line 2: \u{201c}rolle\u{201d} {left_out}; did you mean \u{201c}role\u{201d}?"),
+            r#"warning: line 1: ignoring unknown field "colour""#,
+            r#"warning: line 1: ignoring unknown field "commitIndex"; did you mean "commit_index"?"#,
+            r#"warning: line 1: ignoring unknown field "state"; did you mean "role"?"#,
+            r#"warning: line 2: ignoring unknown field "rolle"; did you mean "role"?"#,
         ]
     );
 }
@@ -149,7 +142,7 @@ fn what_may_stand_under_a_name_is_said() {
     for (field, expected) in [
         (
             "\"role\": \"Leader\"",
-            "expected \"follower\", \"candidate\" or \"leader\" as \u{201c}role\u{201d}, found \"Leader\"",
+            "expected \"follower\", \"candidate\" or \"leader\" for \u{201c}role\u{201d}, found \"Leader\"",
         ),
         (
             "\"members\": [\"a\"]",
@@ -157,14 +150,14 @@ fn what_may_stand_under_a_name_is_said() {
         ),
         (
             "\"term\": -1",
-            "expected a whole number from 0 to 2^62 as \u{201c}term\u{201d}, found -1",
+            "expected a whole number from 0 to 2^62 for \u{201c}term\u{201d}, found -1",
         ),
     ] {
         let path = file(
             "odd.jsonl",
             format!("{{\"server\": 1, {field}}}").as_bytes(),
         );
-        let output = raftworks(&["import", &path]);
+        let output = raftworks(&["check-trace", &path]);
         assert_eq!(output.status.code(), Some(2));
         let told = crate::common::stderr(&output);
         assert!(told.contains(expected), "{told}");
@@ -175,7 +168,7 @@ fn what_may_stand_under_a_name_is_said() {
 fn a_log_of_an_earlier_term_does_not_count_for_being_long_enough() {
     let found = violations(&trace("lengths-only.jsonl")).concat();
     assert!(
-        found.ends_with("missing at b, c (2 of 3 voters)"),
+        found.ends_with("missing on b, c (2 of 3 voters)"),
         "{found}"
     );
 }
@@ -184,6 +177,9 @@ fn a_log_of_an_earlier_term_does_not_count_for_being_long_enough() {
 fn a_group_without_voters_decides_nothing() {
     assert_eq!(violations(&trace("empty-group.jsonl")), [""; 0]);
     let line = br#"{"server": "a", "role": "leader", "term": 1, "members": []}"#;
-    let told = stdout(&raftworks(&["import", &file("nobody.jsonl", line)]));
-    assert!(told.contains("it is not said who votes"), "{told}");
+    let told = stdout(&raftworks(&["check-trace", &file("nobody.jsonl", line)]));
+    assert!(
+        told.contains("the trace does not list the voters"),
+        "{told}"
+    );
 }

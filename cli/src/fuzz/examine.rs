@@ -1,4 +1,4 @@
-//! What a seed is run with, and what comes of one seed.
+//! Builds the scenario for a seed, runs it and collects its failures.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -14,31 +14,32 @@ use serde_json::{Value, json};
 use crate::input;
 use crate::shrink::parse_property;
 
-/// What the seeds are run with.
+/// The `property` of a failure that is an unmet expectation.
+pub(super) const EXPECTATION: &str = "Expectation";
+
+/// The options that determine what each seed runs.
 #[derive(Args)]
 pub(crate) struct WhatArguments {
-    /// What each seed draws: a cluster, its options, its faults.
-    #[arg(long, value_enum, default_value_t = ProfileName::Swarm)]
+    /// Kind of random scenario to generate
+    #[arg(long, value_enum, default_value_t = ProfileName::Swarm, conflicts_with = "file")]
     profile: ProfileName,
-    /// A rule of Raft that no server follows, as often as needed (see docs/rules.md).
-    #[arg(long = "rule-off", value_name = "NAME", value_parser = parse_rule)]
+    /// Disable a Raft rule on every server, e.g. one-vote (repeatable)
+    #[arg(long = "disable-rule", value_name = "RULE", value_parser = parse_rule)]
     rules_off: Vec<Rule>,
-    /// Protect the messages between servers (see docs/threats.md). Whoever is honest, and
-    /// convicted by signatures all the same, is a failure.
-    #[arg(long, value_name = "HOW", value_parser = input::protection())]
+    /// Message protection to use between servers
+    #[arg(long, value_name = "KIND", value_parser = input::protection())]
     protection: Option<Protection>,
-    /// Look for violations of this property only, by its name or number (see
-    /// docs/properties.md); whatever else fails is passed over.
+    /// Report violations of this property only, e.g. election-safety
     #[arg(long, value_name = "NAME", value_parser = parse_property)]
     property: Option<Target>,
 }
 
-/// A way of making a run from a seed alone.
+/// A generator of random scenarios.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum ProfileName {
-    /// Each seed draws which faults exist and how strong they are.
+    /// Random cluster, options, faults and membership changes
     Swarm,
-    /// The same for members that never change.
+    /// Like swarm, but without membership changes
     Fixed,
 }
 
@@ -51,7 +52,7 @@ fn parse_rule(name: &str) -> Result<Rule, String> {
 }
 
 impl WhatArguments {
-    /// Where runs come from.
+    /// Loads the scenario file, if there is one, and applies the options.
     pub(crate) fn source(&self, file: Option<&Path>) -> Result<Source, String> {
         let mut rules_off = self.rules_off.clone();
         rules_off.sort_unstable();
@@ -72,7 +73,7 @@ impl WhatArguments {
     }
 }
 
-/// Where runs come from.
+/// The source of each seed's scenario: a file or the random generator.
 pub(crate) struct Source {
     of: Of,
     rules_off: Vec<Rule>,
@@ -85,7 +86,7 @@ enum Of {
     Scenario(Arc<Scenario>),
 }
 
-/// What was wrong with a seed.
+/// A failed check.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Failure {
     pub(crate) seed: u64,
@@ -95,7 +96,7 @@ pub(crate) struct Failure {
     pub(crate) detail: String,
 }
 
-/// What came of a seed.
+/// The result of one seed.
 pub(crate) struct Examined {
     pub(crate) events: u64,
     pub(crate) digest: u64,
@@ -104,7 +105,7 @@ pub(crate) struct Examined {
 }
 
 impl Source {
-    /// What it is called in lines that are merged: the same for the same runs.
+    /// Identifies the source in result files. Only results with equal names can be merged.
     pub(crate) fn name(&self) -> String {
         let mut name = match &self.of {
             Of::Swarm(profile) if profile.membership => "swarm".to_owned(),
@@ -129,7 +130,7 @@ impl Source {
         name
     }
 
-    /// The safety property that is looked for, if one is.
+    /// Returns the safety property that `--property` selects.
     fn property(&self) -> Option<Property> {
         match self.wanted {
             Some(Target::Violates(property)) => Some(property),
@@ -137,7 +138,7 @@ impl Source {
         }
     }
 
-    /// The scenario that a seed stands for.
+    /// Returns the scenario for a seed.
     pub(crate) fn scenario(&self, seed: u64) -> Scenario {
         let mut scenario = match &self.of {
             Of::Swarm(profile) => swarm::scenario(seed, profile),
@@ -183,7 +184,7 @@ fn of_swarm(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) -> Exa
         .collect();
     failures.extend(outcome.proofs.iter().map(|proof| Failure {
         seed,
-        property: "Conviction".to_owned(),
+        property: "Equivocation".to_owned(),
         event: proof.event,
         time_us: proof.time.0,
         detail: proof.to_string(),
@@ -199,10 +200,10 @@ fn of_swarm(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) -> Exa
         Some(verdict) if !verdict.holds() => {
             failures.push(other(liveness::NAME, verdict.to_string()));
         }
-        // Where no core could be healed, since nobody in it could lead, nothing
-        // more is promised; but a run that ended early says nothing at all.
+        // Liveness is not checked if no quorum could be healed. That is acceptable, but a run
+        // that ended early is not.
         None if failures.is_empty() && outcome.time <= until => {
-            failures.push(other("Stopped", "it did not get to its end".to_owned()));
+            failures.push(other("Aborted", "the run ended early".to_owned()));
         }
         _ => {}
     }
@@ -214,7 +215,7 @@ fn of_swarm(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) -> Exa
     }
 }
 
-/// A scenario of somebody's: what it expects must come out, too.
+/// Runs a scenario from a file, and also checks its expectations.
 fn of_scenario(scenario: &Arc<Scenario>, seed: u64) -> Examined {
     let mut world = World::new(Arc::clone(scenario), seed);
     world.leave_packets_out();
@@ -238,7 +239,7 @@ fn of_scenario(scenario: &Arc<Scenario>, seed: u64) -> Examined {
             detail,
         });
     };
-    // A scenario may expect what another must not do.
+    // Violations that the scenario expects are not failures.
     for violation in scenario.unexpected(world.violations()) {
         let (event, time_us) = (violation.event, violation.time.0);
         fail(
@@ -268,7 +269,7 @@ fn of_scenario(scenario: &Arc<Scenario>, seed: u64) -> Examined {
             verdict.text,
             verdict.detail()
         );
-        fail("Expectation", world.events(), time_us, detail);
+        fail(EXPECTATION, world.events(), time_us, detail);
     }
     Examined {
         events: world.events(),

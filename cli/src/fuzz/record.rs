@@ -1,32 +1,36 @@
-//! What came of a range of seeds, as a line that can be written, read and added up.
+//! Fuzz results: one record per range of seeds, stored as a line of JSON, and their sum.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 
 use raftworks_sim::trace::engine;
+use raftworks_view::words::time;
 use serde_json::{Value, json};
 
-use super::examine::{Examined, Failure};
+use super::examine::{EXPECTATION, Examined, Failure};
 use super::seeds::Seeds;
 use crate::check::counted;
+use crate::diagnostic::with_help;
 use crate::lines::Lines;
 
-/// The version of these lines.
+/// The version of the record format.
 const VERSION: u64 = 1;
-/// The most failures of one line; how many there were is counted all the same.
+/// The maximum number of failures stored in a record. `failing` still counts every seed.
 const MAX_FAILURES: usize = 100;
-/// The most failures that are shown.
+/// The maximum number of failures printed as text.
 const MAX_SHOWN: usize = 20;
 
-/// What came of a range of seeds.
+const SAME_SETUP: &str = "use the same scenario, options and Raftworks version for every range";
+
+/// The results for a range of seeds.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Record {
     pub(crate) source: String,
     pub(crate) engine: String,
     pub(crate) seeds: Seeds,
     pub(crate) events: u64,
-    /// Depends on every seed's digest, and not on how they are cut into ranges.
+    /// Combines every seed's digest, independently of how the seeds are split into ranges.
     pub(crate) digest: u64,
     pub(crate) coverage: BTreeMap<String, u64>,
     pub(crate) failing: u64,
@@ -34,7 +38,7 @@ pub(crate) struct Record {
 }
 
 impl Record {
-    /// Nothing yet, from this seed on.
+    /// Creates an empty record that starts at seed `from`.
     pub(crate) fn new(source: &str, engine: &str, from: u64) -> Record {
         Record {
             source: source.to_owned(),
@@ -48,7 +52,7 @@ impl Record {
         }
     }
 
-    /// What came of the next seed.
+    /// Adds the result of the next seed.
     pub(crate) fn add(&mut self, examined: Examined) {
         let seed = self.seeds.to;
         self.seeds.to += 1;
@@ -62,7 +66,7 @@ impl Record {
 
     pub(crate) fn to_json(&self) -> Value {
         json!({
-            "explore": VERSION,
+            "fuzz": VERSION,
             "engine": self.engine,
             "source": self.source,
             "from": self.seeds.from,
@@ -82,7 +86,7 @@ impl Record {
         let coverage = coverage.map(|(name, times)| Some((name.clone(), times.as_u64()?)));
         let failures = value["failures"].as_array()?.iter();
         let (from, to) = (number("from")?, number("to")?);
-        (value["explore"] == VERSION && from <= to).then_some(())?;
+        (value["fuzz"] == VERSION && from <= to).then_some(())?;
         Some(Record {
             source: text("source")?,
             engine: text("engine")?,
@@ -96,26 +100,22 @@ impl Record {
     }
 }
 
-/// Reads a file of such lines. A last line that was cut off is no error: the
-/// machine that wrote it went away.
+/// Reads a result file. A truncated last line, left by a killed process, is ignored.
 pub(crate) fn read(path: &Path) -> Result<Vec<Record>, String> {
-    if !path.exists() {
-        return Ok(Vec::new());
-    }
     let mut lines = Lines::open(path)?;
     let mut records = Vec::new();
     while let Some(value) = lines.next_or_cut()? {
         let record = Record::of(&value);
         records.push(record.ok_or_else(|| {
             lines.error(&format!(
-                "expected a line of version {VERSION} of raftworks explore"
+                "expected a result from raftworks fuzz --json-lines (format version {VERSION})"
             ))
         })?);
     }
     Ok(records)
 }
 
-/// A seed and its digest as one number. Integers only, as everywhere.
+/// Hashes a seed together with its digest.
 fn mixed(seed: u64, digest: u64) -> u64 {
     let mut hash = seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) ^ digest;
     hash = (hash ^ (hash >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
@@ -129,7 +129,7 @@ fn add_up(sum: &mut BTreeMap<String, u64>, more: &BTreeMap<String, u64>) {
     }
 }
 
-/// Several records together.
+/// The sum of several records.
 #[derive(Default)]
 pub(crate) struct Sum {
     of: Option<(String, String)>,
@@ -140,21 +140,24 @@ pub(crate) struct Sum {
     coverage: BTreeMap<String, u64>,
     pub(crate) failing: u64,
     pub(crate) failures: Vec<Failure>,
-    /// Ranges that stood there twice, with the same outcome.
+    /// The number of duplicate records that were ignored.
     pub(crate) repeated: u64,
 }
 
 impl Sum {
-    /// One more; `name` says where it is from. The same range with the same
-    /// outcome counts once; what overlaps otherwise is an error.
+    /// Adds a record from the file `name`. An exact duplicate is ignored; any other overlap is
+    /// an error.
     pub(crate) fn add(&mut self, record: &Record, name: &str) -> Result<(), String> {
         let of = (record.source.clone(), record.engine.clone());
         let known = self.of.get_or_insert_with(|| of.clone());
         if *known != of {
-            return Err(format!(
-                "{name}: seeds {} are of {} by engine {}, others of {} by engine {}: they cannot \
-                 be added up",
-                record.seeds, of.0, of.1, known.0, known.1
+            let (seeds, ((source, engine), (other, other_engine))) = (record.seeds, (of, known));
+            return Err(with_help(
+                &format!(
+                    "{name}: cannot merge seeds {seeds} of \"{source}\" (engine {engine}) with \
+                     results of \"{other}\" (engine {other_engine})"
+                ),
+                SAME_SETUP,
             ));
         }
         let place = self
@@ -187,82 +190,79 @@ impl Sum {
         Ok(())
     }
 
-    /// Whether all of it is of this source and this program's behaviour.
+    /// Checks that the records come from `source` and from this version of the simulator.
     pub(crate) fn check_source(&self, source: &str) -> Result<(), String> {
         let own = (source.to_owned(), engine().to_string());
         match &self.of {
-            Some(of) if *of != own => Err(format!(
-                "the file is of {} by engine {}, and this would be {} by engine {}",
-                of.0, of.1, own.0, own.1
+            Some(of) if *of != own => Err(with_help(
+                &format!(
+                    "cannot resume \"{}\" (engine {}) from results of \"{}\" (engine {})",
+                    own.0, own.1, of.0, of.1
+                ),
+                SAME_SETUP,
             )),
             _ => Ok(()),
         }
     }
 
-    /// The ranges, in order.
+    /// Returns the sorted ranges that have results.
     pub(crate) fn ranges(&self) -> Vec<Seeds> {
         self.records.iter().map(|(seeds, _)| *seeds).collect()
     }
 
-    /// From the first seed to the last.
+    /// Returns the smallest range that contains every record.
     pub(crate) fn span(&self) -> Option<Seeds> {
         let from = self.records.first()?.0.from;
         let to = self.records.iter().map(|(seeds, _)| seeds.to).max()?;
         Some(Seeds { from, to })
     }
 
-    pub(crate) fn to_json(&self, asked: &Seeds) -> String {
-        let gaps = asked.without(&self.ranges()).0;
+    /// Returns the parts of `range` that have no results.
+    pub(crate) fn missing(&self, range: Seeds) -> Vec<Seeds> {
+        range.without(&self.ranges()).0
+    }
+
+    pub(crate) fn to_json(&self, range: Seeds, passed: bool, coverage: bool) -> Value {
+        let gaps = self.missing(range);
         let gaps: Vec<Value> = gaps.iter().map(|gap| json!([gap.from, gap.to])).collect();
-        let value = json!({
+        let mut value = json!({
             "source": self.of.as_ref().map(|of| &of.0),
             "engine": self.of.as_ref().map(|of| &of.1),
-            "from": asked.from,
-            "to": asked.to,
+            "from": range.from,
+            "to": range.to,
             "seeds": self.seeds,
             "missing": gaps,
             "repeated": self.repeated,
             "events": self.events,
             "digest": format!("{:016x}", self.digest),
-            "coverage": self.coverage,
             "failing": self.failing,
             "failures": self.failures.iter().map(Failure::to_json).collect::<Vec<_>>(),
-            "ok": self.failing == 0,
+            "ok": passed,
         });
-        format!("{value:#}\n")
+        if coverage {
+            value["coverage"] = json!(self.coverage);
+        }
+        value
     }
 
-    pub(crate) fn to_words(&self, asked: &Seeds) -> String {
-        let mut out = String::new();
-        let source = self.of.as_ref().map_or("nothing", |of| &of.0);
-        let _ = writeln!(
-            out,
-            "{source}: {} of the seeds {asked}, {} events",
-            self.seeds, self.events
-        );
-        for gap in asked.without(&self.ranges()).0 {
+    /// Formats everything that precedes the verdict line.
+    pub(crate) fn to_text(&self, range: Seeds, coverage: bool) -> String {
+        let source = self.of.as_ref().map_or("no results", |of| &of.0);
+        let runs = counted(self.seeds as usize, "run");
+        let mut out = format!("{source}, seeds {range}: {runs}, {} events\n", self.events);
+        for gap in self.missing(range) {
             let _ = writeln!(out, "missing: seeds {gap}");
         }
         if self.repeated > 0 {
-            let ranges = counted(self.repeated as usize, "range");
-            let _ = writeln!(out, "twice there, with the same outcome: {ranges}");
+            let duplicates = counted(self.repeated as usize, "duplicate result");
+            let _ = writeln!(out, "ignored {duplicates}");
         }
         let _ = writeln!(out, "digest {:016x}", self.digest);
-        let mut line = String::from("exercised:");
-        for (name, times) in &self.coverage {
-            let word = format!(" {name} {times}");
-            if line.len() + word.len() > 100 {
-                let _ = writeln!(out, "{line}");
-                line = String::from("   ");
+        if coverage {
+            out.push_str("coverage:\n");
+            for (name, count) in &self.coverage {
+                let _ = writeln!(out, "{count:>12}  {name}");
             }
-            line.push_str(&word);
-        }
-        let _ = writeln!(out, "{line}");
-        if self.failing == 0 {
-            let _ = writeln!(out, "no failure");
-        } else {
-            let seeds = counted(self.failing as usize, "seed");
-            let _ = writeln!(out, "{seeds} failed");
         }
         for failure in self.failures.iter().take(MAX_SHOWN) {
             let Failure {
@@ -272,14 +272,43 @@ impl Sum {
                 time_us,
                 detail,
             } = failure;
-            let _ = writeln!(
-                out,
-                "seed {seed}, after event {event} at {time_us} \u{b5}s: {property}: {detail}"
-            );
+            // The description of an expectation already includes the time.
+            let _ = if property == EXPECTATION {
+                writeln!(out, "seed {seed}: {detail}")
+            } else {
+                let time = time(*time_us);
+                writeln!(
+                    out,
+                    "seed {seed}, event {event} at {time}: {property}: {detail}"
+                )
+            };
         }
-        if self.failures.len() > MAX_SHOWN {
-            let _ = writeln!(out, "and {} more", self.failures.len() - MAX_SHOWN);
+        // Count from `failing`, because each record stores a limited number of failures.
+        let mut shown: Vec<u64> = self
+            .failures
+            .iter()
+            .take(MAX_SHOWN)
+            .map(|it| it.seed)
+            .collect();
+        shown.dedup();
+        let hidden = self.failing.saturating_sub(shown.len() as u64);
+        if hidden > 0 {
+            let _ = writeln!(out, "and {}", counted(hidden as usize, "more seed"));
         }
         out
+    }
+
+    /// Summarizes the results for the verdict line.
+    pub(crate) fn summary(&self, range: Seeds) -> String {
+        let seeds = counted(self.seeds as usize, "seed");
+        let mut summary = match self.failing {
+            0 => format!("{seeds}, no failures"),
+            failing => format!("{failing} of {seeds}"),
+        };
+        let missing: u64 = self.missing(range).into_iter().map(Seeds::count).sum();
+        if missing > 0 {
+            let _ = write!(summary, "; {} missing", counted(missing as usize, "seed"));
+        }
+        summary
     }
 }

@@ -1,4 +1,4 @@
-//! Ranges of seeds: from the first, up to and without the second.
+//! Half-open ranges of seeds.
 
 use std::fmt;
 
@@ -22,16 +22,16 @@ pub(crate) fn parse_seeds(text: &str) -> Result<Seeds, String> {
     let seeds = ends.map(|(from, to)| Seeds { from, to });
     seeds
         .filter(|seeds| seeds.from < seeds.to)
-        .ok_or_else(|| "expected a range of seeds that goes up, such as 0..1000".to_owned())
+        .ok_or_else(|| "expected a non-empty range such as 0..1000".to_owned())
 }
 
 impl Seeds {
-    /// How many they are.
+    /// Returns the number of seeds.
     pub(crate) fn count(self) -> u64 {
         self.to - self.from
     }
 
-    /// What is left when these ranges are taken out, which are in order.
+    /// Subtracts the sorted ranges in `known`.
     pub(crate) fn without(self, known: &[Seeds]) -> Ranges {
         let mut left = Vec::new();
         let mut from = self.from;
@@ -53,7 +53,7 @@ impl Seeds {
 pub(crate) struct Ranges(pub(crate) Vec<Seeds>);
 
 impl Ranges {
-    /// The same seeds in pieces, cut at multiples of this size.
+    /// Splits the ranges at multiples of `size`.
     pub(crate) fn chunks(self, size: u64) -> impl Iterator<Item = Seeds> + Send {
         self.0.into_iter().flat_map(move |range| {
             let mut from = range.from;

@@ -1,0 +1,106 @@
+//! Error messages in the style of rustc: a title, the source line with a marker, and help.
+//!
+//! Like every error message in this crate, the results lack the `error: ` prefix, which
+//! [`crate::exit::error`] adds.
+
+use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
+use raftworks_sim::scenario::{Expected, ParseError, Thing};
+use raftworks_view::escape;
+
+/// An error at a position in a file or in a command-line argument.
+pub(crate) struct Diagnostic<'a> {
+    pub(crate) title: &'a str,
+    /// The name of the file or option.
+    pub(crate) origin: &'a str,
+    /// The line number, starting at 1.
+    pub(crate) line: usize,
+    /// The text of that line.
+    pub(crate) source: &'a str,
+    /// The number of characters before the marker.
+    pub(crate) offset: usize,
+    /// The length of the marker, in characters.
+    pub(crate) length: usize,
+    /// Text next to the marker.
+    pub(crate) label: Option<&'a str>,
+    pub(crate) help: Option<&'a str>,
+}
+
+impl Diagnostic<'_> {
+    /// Formats the error.
+    pub(crate) fn render(&self) -> String {
+        let source: String = self.source.chars().map(printable).collect();
+        let byte = |chars| {
+            source
+                .char_indices()
+                .nth(chars)
+                .map_or(source.len(), |(at, _)| at)
+        };
+        let span = byte(self.offset)..byte(self.offset.saturating_add(self.length));
+        let snippet = Snippet::source(&source)
+            .path(self.origin)
+            .line_start(self.line)
+            .annotation(AnnotationKind::Primary.span(span).label(self.label));
+        let report = Level::ERROR
+            .primary_title(self.title)
+            .element(snippet)
+            .elements(self.help.map(|help| Level::HELP.message(help)));
+        let text = Renderer::plain().render(&[report]);
+        text.strip_prefix("error: ").unwrap_or(&text).to_owned()
+    }
+}
+
+/// Formats a syntax error in `text`, which came from the file or option `origin`.
+pub(crate) fn parse_error(origin: &str, text: &str, error: &ParseError) -> String {
+    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let line = error.line as usize;
+    let found = error.found.as_deref();
+    let expected = format!("expected {}", error.expected);
+    // Without a close match, the word may be a known one in the wrong place.
+    let noun = error.nearest.as_ref().and_then(|_| noun(&error.expected));
+    let title = match (found, noun) {
+        (Some(found), Some(noun)) => format!("unknown {noun} \"{found}\""),
+        (Some(found), None) => format!("unexpected \"{found}\""),
+        (None, _) => "unexpected end of line".to_owned(),
+    };
+    let suggestion = error.nearest.as_ref();
+    let suggestion = suggestion.map(|word| format!("did you mean \"{word}\"?"));
+    Diagnostic {
+        title: &title,
+        origin,
+        line,
+        source: text.lines().nth(line.saturating_sub(1)).unwrap_or_default(),
+        offset: (error.column as usize).saturating_sub(1),
+        length: found.map_or(0, |found| found.chars().count()),
+        label: (suggestion.is_some() && noun.is_none()).then_some(&expected),
+        help: Some(suggestion.as_ref().unwrap_or(&expected)),
+    }
+    .render()
+}
+
+/// Appends a `help:` line to an error that has no source position.
+pub(crate) fn with_help(message: &str, help: &str) -> String {
+    format!("{message}\n  = help: {help}")
+}
+
+/// Names the kind of word that the parser expected, if it is one from a fixed list.
+fn noun(expected: &Expected) -> Option<&'static str> {
+    match expected {
+        Expected::Thing(Thing::Action | Thing::Order) => Some("action"),
+        Expected::Thing(Thing::Statement) => Some("keyword"),
+        Expected::Thing(Thing::Rule) => Some("rule"),
+        Expected::Thing(Thing::Option) => Some("option"),
+        Expected::Thing(Thing::Property) => Some("property"),
+        _ => None,
+    }
+}
+
+/// Replaces a character that would be escaped with a single one, so that columns stay correct.
+fn printable(c: char) -> char {
+    let mut buffer = [0; 4];
+    let text = &*c.encode_utf8(&mut buffer);
+    if c != '\n' && escape::terminal(text) == text {
+        c
+    } else {
+        char::REPLACEMENT_CHARACTER
+    }
+}

@@ -1,0 +1,94 @@
+//! Checks that the help of every command follows the same conventions.
+
+use clap::{Command, CommandFactory as _, Parser as _};
+
+use crate::Arguments;
+
+/// Returns every subcommand with its full name, such as `raftworks plan quorum`.
+fn subcommands(name: &str, command: &Command) -> Vec<(String, Command)> {
+    let mut all = Vec::new();
+    for child in command.get_subcommands() {
+        let name = format!("{name} {}", child.get_name());
+        all.extend(subcommands(&name, child));
+        all.push((name, child.clone()));
+    }
+    all
+}
+
+/// Splits a command line like a shell would, and drops redirections.
+fn split(line: &str) -> Vec<&str> {
+    let parts = line.split('"').enumerate();
+    let words = parts.flat_map(|(index, part)| {
+        if index % 2 == 1 {
+            vec![part]
+        } else {
+            part.split_whitespace().collect()
+        }
+    });
+    words
+        .take_while(|word| !["<", ">"].contains(word))
+        .collect()
+}
+
+#[test]
+fn every_command_has_a_one_line_imperative_summary() {
+    const VERBS: [&str; 18] = [
+        "Check",
+        "Compare",
+        "Compute",
+        "Export",
+        "Find",
+        "Format",
+        "Generate",
+        "Measure",
+        "Merge",
+        "Minimize",
+        "Plan",
+        "Print",
+        "Recommend",
+        "Render",
+        "Run",
+        "Search",
+        "Show",
+        "Simulate",
+    ];
+    for (name, command) in subcommands("raftworks", &Arguments::command()) {
+        let about = command.get_about().expect(&name).to_string();
+        assert!(about.chars().count() <= 60, "{name}: {about}");
+        assert!(!about.contains(['\n', '?']), "{name}: {about}");
+        let verb = about.split(' ').next().unwrap_or_default();
+        assert!(VERBS.contains(&verb), "{name}: {about}");
+    }
+}
+
+#[test]
+fn every_argument_has_help() {
+    for (name, command) in subcommands("raftworks", &Arguments::command()) {
+        for argument in command.get_arguments() {
+            assert!(
+                argument.get_help().is_some(),
+                "{name} {}",
+                argument.get_id()
+            );
+        }
+    }
+}
+
+#[test]
+fn every_command_has_examples_that_parse() {
+    let root = Arguments::command();
+    let mut commands = subcommands("raftworks", &root);
+    commands.push(("raftworks".to_owned(), root));
+    for (name, command) in commands {
+        let help = command.get_after_help().expect(&name).to_string();
+        let lines = help.lines().skip_while(|line| *line != "Examples:").skip(1);
+        let examples: Vec<&str> = lines.take_while(|line| !line.is_empty()).collect();
+        assert!(!examples.is_empty(), "{name} has no example");
+        for example in examples {
+            assert!(example.trim().starts_with(&name), "{name}: {example}");
+            if let Err(error) = Arguments::try_parse_from(split(example)) {
+                panic!("{example}\n{error}");
+            }
+        }
+    }
+}

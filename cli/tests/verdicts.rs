@@ -1,0 +1,254 @@
+//! Every checking command ends with a verdict that matches its exit code, and every error starts
+//! with `error:`.
+
+use serde_json::Value;
+
+use crate::common::{file, place, raftworks, raftworks_with, stderr, stdout};
+
+const PASSING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\n";
+const FAILING: &[u8] = b"servers 3\nuntil 1s\nexpect leader by 1s\nexpect term 9 by 1s\n";
+const TWO_LEADERS: &str = "{\"server\": 1, \"role\": \"leader\", \"term\": 1}\n\
+                           {\"server\": 2, \"role\": \"leader\", \"term\": 1}\n";
+
+/// Checks the exit code and the last line. With `--json`, the exit code must be the same and the
+/// output must be nothing but JSON.
+#[track_caller]
+fn assert_verdict(arguments: &[&str], code: i32, verdict: &str) {
+    let output = raftworks(arguments);
+    let text = stdout(&output);
+    assert_eq!(
+        text.lines().last(),
+        Some(verdict),
+        "{text}{}",
+        stderr(&output)
+    );
+    assert_eq!(output.status.code(), Some(code), "{text}");
+    if arguments[0] != "fmt" {
+        let output = raftworks(&[arguments, &["--json"]].concat());
+        let json: Value = serde_json::from_slice(&output.stdout).expect("only JSON");
+        let result = json.get(0).unwrap_or(&json);
+        assert_eq!(result["ok"], code == 0, "{json}");
+        assert_eq!(output.status.code(), Some(code));
+    }
+}
+
+#[test]
+fn run_reports_each_kind_of_failure() {
+    let conflict = "servers 2\nuntil 1ms\nlog 1: 1 2\nlog 2: 2 2\n";
+    let expected = format!("{conflict}expect violates log-matching by 1ms\n");
+    let stuck = "servers 3\nrule timer-after-append off\nuntil 30s\nat 1s settle\n";
+    for (text, code, verdict) in [
+        (&b"servers 3\n"[..], 0, "PASSED: no violations"),
+        (PASSING, 0, "PASSED: 1 of 1 expectation, no violations"),
+        (FAILING, 1, "FAILED: 1 of 2 expectations"),
+        (conflict.as_bytes(), 1, "FAILED: 1 violation"),
+        (
+            expected.as_bytes(),
+            0,
+            "PASSED: 1 of 1 expectation, 1 expected violation",
+        ),
+        (stuck.as_bytes(), 1, "FAILED: the cluster did not recover"),
+    ] {
+        assert_verdict(&["run", &file("a.raft", text)], code, verdict);
+    }
+}
+
+#[test]
+fn check_and_fmt_count_files() {
+    let good = file("good.raft", PASSING);
+    let unformatted = file("unformatted.raft", b"servers   3\n");
+    let bad = file("bad.raft", b"servers many\nseed few\n");
+    assert_verdict(&["check", &good], 0, "PASSED: 1 file, no errors");
+    assert_verdict(&["check", &bad, &good], 2, "FAILED: 2 errors in 1 file");
+    assert_verdict(
+        &["fmt", "--check", &good],
+        0,
+        "PASSED: 1 file already formatted",
+    );
+    assert_verdict(
+        &["fmt", "--check", &good, &unformatted],
+        1,
+        "FAILED: 1 of 2 files not formatted",
+    );
+    assert_verdict(
+        &["fmt", &good, &unformatted],
+        0,
+        "PASSED: 1 of 2 files reformatted",
+    );
+    assert_verdict(
+        &["fmt", &good, &bad],
+        2,
+        "FAILED: 1 of 2 files could not be formatted",
+    );
+}
+
+#[test]
+fn fuzz_and_merge_count_seeds() {
+    let results = place("results.jsonl");
+    for (text, code, verdict) in [
+        (FAILING, 1, "FAILED: 3 of 3 seeds"),
+        (PASSING, 0, "PASSED: 3 seeds, no failures"),
+    ] {
+        let scenario = file("a.raft", text);
+        assert_verdict(
+            &["fuzz", &scenario, "--seeds=0..3", "--json-lines", &results],
+            code,
+            verdict,
+        );
+        assert_verdict(&["merge", &results], code, verdict);
+    }
+    assert_verdict(
+        &["merge", &results, "--seeds=0..5"],
+        1,
+        "FAILED: 3 seeds, no failures; 2 seeds missing",
+    );
+}
+
+#[test]
+fn coverage_is_printed_only_on_request() {
+    let (scenario, results) = (file("a.raft", PASSING), place("results.jsonl"));
+    let fuzz = ["fuzz", &scenario, "--seeds=0..2", "--json-lines", &results];
+    for command in [&fuzz[..], &["merge", &results]] {
+        for format in [&[][..], &["--json"]] {
+            let covers = |flags: &[&str]| {
+                let output = raftworks(&[command, format, flags].concat());
+                stdout(&output).contains("decision leader-elected")
+            };
+            assert!(
+                !covers(&[]) && covers(&["--coverage"]),
+                "{command:?} {format:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn check_trace_counts_properties() {
+    let trace = place("run.jsonl");
+    raftworks(&[
+        "trace",
+        &crate::common::scenario("leader-crash"),
+        "-o",
+        &trace,
+    ]);
+    assert_verdict(
+        &["check-trace", &trace],
+        0,
+        "PASSED: 12 of 12 properties checked, no violations",
+    );
+    let text = std::fs::read_to_string(&trace).expect("the trace");
+    let header = file(
+        "header.jsonl",
+        text.lines().next().expect("a header").as_bytes(),
+    );
+    assert_verdict(
+        &["check-trace", &header],
+        1,
+        "FAILED: the replay differs from the trace",
+    );
+    let violated = "FAILED: 1 of 12 properties violated";
+    assert_verdict(
+        &["check-trace", &file("two.jsonl", TWO_LEADERS.as_bytes())],
+        1,
+        violated,
+    );
+    let piped = raftworks_with(&["check-trace", "-"], TWO_LEADERS);
+    assert_eq!(stdout(&piped).lines().last(), Some(violated));
+}
+
+#[test]
+fn syntax_errors_look_like_those_of_rustc() {
+    let output = raftworks_with(&["run", "-"], "servers 3\nat 1s crsh leader\n");
+    let expected = "\
+error: unknown action \"crsh\"
+ --> <stdin>:2:7
+  |
+2 | at 1s crsh leader
+  |       ^^^^
+  |
+  = help: did you mean \"crash\"?
+";
+    assert_eq!(stderr(&output), expected);
+    assert_eq!(
+        (output.status.code(), stdout(&output)),
+        (Some(2), String::new())
+    );
+}
+
+#[test]
+fn errors_give_their_position_once_and_offer_help() {
+    let good = file("good.raft", PASSING);
+    let header = stdout(&raftworks(&["trace", &good]));
+    let header = header.lines().next().expect("a header");
+    let typo = file(
+        "typo.jsonl",
+        header.replace("until 1s", "untill 1s").as_bytes(),
+    );
+    let action = header.replace("\"actions\":[]", "\"actions\":[\"1 at 1ms crsh 2\"]");
+    let action = file("action.jsonl", action.as_bytes());
+    let syntax = file("syntax.jsonl", b"{\"server\": 1}\n{\"server\" 1}\n");
+    let unclosed = file("unclosed.jsonl", b"{\"server\": 1\n");
+    let value = file("value.jsonl", b"{\"server\": 1, \"term\": -1}\n");
+    let short = file("short.raft", b"servers");
+    for (arguments, position) in [
+        (&["run", &short][..], "short.raft:1:8"),
+        (
+            &["trace", &good, "--action", "1 at 1ms crsh 2"],
+            "--action:1:10",
+        ),
+        (
+            &["run", "--link", "#v=2&text=servers+3%0Aseed+x"],
+            "--link (scenario):2:6",
+        ),
+        (
+            &["run", "--link", "#v=2&scenario=welcome&do=1+at+1ms+crsh+2"],
+            "--link (action 1):1:10",
+        ),
+        (
+            &["run", "--link", "#v=2&scenario=welcome&at=soon"],
+            "--link:1:23",
+        ),
+        (&["check-trace", &syntax], "syntax.jsonl:2:11"),
+        (&["check-trace", &unclosed], "unclosed.jsonl:1:13"),
+        (&["check-trace", &value], "value.jsonl:1:15"),
+        (&["check-trace", &typo], "typo.jsonl (scenario):2:1"),
+        (&["check-trace", &action], "action.jsonl (action):1:10"),
+    ] {
+        let output = raftworks(arguments);
+        let message = stderr(&output);
+        let lines: Vec<&str> = message.lines().collect();
+        assert_eq!(output.status.code(), Some(2), "{message}");
+        assert!(lines[0].starts_with("error: "), "{message}");
+        assert!(lines[1].ends_with(position), "{position}: {message}");
+        assert!(
+            message.contains('^') && message.contains("= help: "),
+            "{message}"
+        );
+        assert!(!message.contains("column"), "{message}");
+    }
+}
+
+#[test]
+fn other_errors_start_with_the_same_prefix() {
+    let good = file("good.raft", PASSING);
+    for arguments in [
+        &["run", "missing.raft"][..],
+        &["run", "--link", "no fragment"],
+        &["run", "--no-such-option"],
+        &["check", "missing.raft"],
+        &["fmt", "missing.raft"],
+        &["fuzz", "--seeds", "3..1"],
+        &["merge", "missing.jsonl"],
+        &["shrink", "missing.raft"],
+        &["trace", &good, "-o", &good],
+        &["check-trace", "missing.jsonl"],
+        &["link", &good, "--at", "9s"],
+        &["man", "missing"],
+    ] {
+        let output = raftworks(arguments);
+        let message = stderr(&output);
+        assert_eq!(output.status.code(), Some(2), "{arguments:?}");
+        assert!(message.starts_with("error: "), "{arguments:?}: {message}");
+        assert_eq!(message.matches("error: ").count(), 1, "{message}");
+    }
+}
