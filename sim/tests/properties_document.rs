@@ -1,29 +1,32 @@
-//! The document of the properties says what is checked: one row each, as the code
-//! has it.
+//! Checks that `docs/properties.md` matches the property definitions in the code.
 
 use raftworks_sim::{PROPERTIES, Property};
 
 const DOCUMENT: &str = include_str!("../../docs/properties.md");
 
-fn row(property: Property) -> String {
+/// Returns the section that documents `property`, without the heading marker.
+fn section(property: Property) -> String {
+    let source = match property.source() {
+        "-" => String::new(),
+        source => format!(" · Source: {source}"),
+    };
     format!(
-        "| {} | {} | `{}` | {} | {} | {} | {} |",
+        "{}: {}\n\n{}\n\nKey: `{}`{source} · Checked on: {} · Cost: {}\n",
         property.number(),
         property.name(),
+        property.statement(),
         property.key(),
-        property.statement().replace('|', "\\|"),
-        property.source(),
         property.place(),
         property.cost(),
     )
 }
 
 #[test]
-fn the_table_has_a_row_for_each_property_and_no_other() {
-    let rows: Vec<&str> = DOCUMENT
-        .lines()
-        .filter(|line| line.starts_with("| I"))
-        .collect();
-    let expected: Vec<String> = PROPERTIES.into_iter().map(row).collect();
-    assert_eq!(rows, expected);
+fn every_property_is_documented_once_and_in_order() {
+    let list = DOCUMENT
+        .split("\n## ")
+        .find(|part| part.starts_with("Properties\n"))
+        .expect("the document has a Properties section");
+    let sections: Vec<&str> = list.split("\n### ").skip(1).collect();
+    assert_eq!(sections, PROPERTIES.map(section));
 }
