@@ -110,7 +110,7 @@ fn bench_rejects_invalid_arguments() {
         ),
         (&["--seeds", "5..5"], "a non-empty range"),
         (&["--metric", "speed"], "failover"),
-        (&["-o", "chart.png"], "ends in .svg"),
+        (&["-o", "chart.png"], "end in .svg"),
         (&["--preset", "backoff"], "cannot be used with"),
         (
             &["--compare", "loss 100%", "--preset", "backoff"],
