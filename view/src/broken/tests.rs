@@ -99,6 +99,9 @@ fn what_fails_with_every_rule_kept_is_told_too() {
     let story = broken(&run).unwrap();
     assert_eq!(story.headline, "Two servers disagree about entry 1.");
     let first = &story.steps[0];
-    assert!(first.sentence.contains("logs up to it differ"), "{first:?}");
+    assert!(
+        first.sentence.contains("earlier entries differ"),
+        "{first:?}"
+    );
     assert!(first.says_no.is_some(), "{first:?}");
 }

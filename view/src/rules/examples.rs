@@ -16,7 +16,7 @@ mod tests {
 
     #[test]
     fn every_rule_has_an_example_that_is_told_in_every_language() {
-        assert_eq!(RULES.names().len(), Rule::all().count());
+        assert_eq!(RULES.names().len(), Rule::all().len());
         for rule in Rule::all() {
             let scenario = Scenario::parse(example(rule)).unwrap();
             let off = &scenario.cluster.options.rules.off();
