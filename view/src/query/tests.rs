@@ -289,17 +289,8 @@ fn a_form_writes_the_line() {
     assert_eq!(value_of(&line, "term"), "");
 }
 
-/// The document says what there is.
 #[test]
-fn the_document_names_every_word() {
-    let text = include_str!("../../../docs/event-filter.md");
-    let keys = KEYS.iter().map(|(name, _)| format!("| `{name}:"));
-    let names = classes()
-        .chain(reasons(false))
-        .map(|name| format!("`{name}`"));
-    for word in keys.chain(names) {
-        assert!(text.contains(&word), "{word}");
-    }
+fn suggested_filters_parse() {
     for (line, _) in words::searches() {
         read(line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
     }

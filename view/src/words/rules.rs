@@ -155,22 +155,6 @@ mod tests {
     use super::*;
     use crate::words::modified;
 
-    /// The document and the page say the same of each rule.
-    #[test]
-    fn the_document_has_the_same_words() {
-        let document = include_str!("../../../docs/rules.md");
-        let rows = document.lines().filter(|line| line.starts_with("| `"));
-        let rows: Vec<Vec<&str>> = rows
-            .map(|line| line.split('|').map(str::trim).collect())
-            .collect();
-        assert_eq!(rows.len(), Rule::all().len());
-        for (rule, row) in Rule::all().into_iter().zip(&rows) {
-            let text = rule_text(rule);
-            assert_eq!(row[1], format!("`{}`", rule.name()));
-            assert_eq!((row[2], row[3]), (text.sentence, text.section));
-        }
-    }
-
     #[test]
     fn a_modified_run_says_so() {
         let all = Rule::all();

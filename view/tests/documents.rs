@@ -1,0 +1,32 @@
+//! Checks the book's reference pages against the code.
+
+use raftworks_sim::Rule;
+use raftworks_view::query::{KEYS, classes, reasons};
+use raftworks_view::words::rule_text;
+
+#[test]
+fn the_event_filter_page_lists_every_keyword() {
+    let text = include_str!("../../docs/event-filter.md");
+    let keys = KEYS.iter().map(|(name, _)| format!("| `{name}:"));
+    let names = classes()
+        .chain(reasons(false))
+        .map(|name| format!("`{name}`"));
+    for word in keys.chain(names) {
+        assert!(text.contains(&word), "{word}");
+    }
+}
+
+#[test]
+fn the_rules_page_matches_the_playground() {
+    let document = include_str!("../../docs/rules.md");
+    let rows = document.lines().filter(|line| line.starts_with("| `"));
+    let rows: Vec<Vec<&str>> = rows
+        .map(|line| line.split('|').map(str::trim).collect())
+        .collect();
+    assert_eq!(rows.len(), Rule::all().len());
+    for (rule, row) in Rule::all().into_iter().zip(&rows) {
+        let text = rule_text(rule);
+        assert_eq!(row[1], format!("`{}`", rule.name()));
+        assert_eq!((row[2], row[3]), (text.sentence, text.section));
+    }
+}
