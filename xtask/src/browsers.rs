@@ -57,8 +57,8 @@ pub(crate) fn webkit() -> Outcome<PathBuf> {
     found("WebKitWebDriver")
 }
 
-/// Installs Debian's packages for the programs that are not there.
-fn debian(browser: &str, needs: &[(&str, &str)]) -> Outcome {
+/// Installs the Debian package of each `(program, package)` pair whose program is missing.
+pub(crate) fn debian(subject: &str, needs: &[(&str, &str)]) -> Outcome {
     let missing = needs
         .iter()
         .filter(|(program, _)| on_path(program).is_none());
@@ -69,11 +69,11 @@ fn debian(browser: &str, needs: &[(&str, &str)]) -> Outcome {
     let programs: Vec<&str> = missing.iter().map(|(program, _)| *program).collect();
     let packages: Vec<&str> = missing.iter().map(|(_, package)| *package).collect();
     let (programs, listed) = (programs.join(" and "), packages.join(" "));
-    let advice = format!("the tests in {browser} need {programs} on the path");
+    let advice = format!("the {subject} tests need {programs} on the path");
     if on_path("apt-get").is_none() {
         return Err(format!("{advice}; install them and try again"));
     }
-    println!("Installing {listed}: the tests run in a real {browser}.");
+    println!("Installing {listed}: needed for the {subject} tests.");
     let install = |words: &[&str]| {
         let mut command = Command::new("apt-get");
         // Another installation may be under way.
