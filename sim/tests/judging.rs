@@ -155,7 +155,7 @@ fn what_a_run_did_not_reach_does_not_hold() {
         let verdict = verdict(expectation, half);
         assert!(!verdict.holds, "{expectation}");
         let said = verdict.seen.expect(expectation).to_string();
-        assert!(said.starts_with("the run ended after"), "{said}");
+        assert!(said.starts_with("the run ended at"), "{said}");
         assert_eq!(verdict.decided_at, None);
     }
     assert!(verdict("expect leader by 3s", half).holds);

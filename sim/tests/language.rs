@@ -272,7 +272,7 @@ fn a_line_can_be_followed_by_its_texts_in_other_languages() {
     assert_eq!(scenario.in_language("fr", "A"), "C");
     assert_eq!(scenario.in_language("fr", "D"), "D");
     let wrong = |line: &str| error(&format!("title \"A\"\nservers 3\nat 1s say \"B\"\n{line}"));
-    assert!(wrong("in de").starts_with("line 4, column 6: expected words"));
+    assert!(wrong("in de").starts_with("line 4, column 6: expected quoted text"));
     assert!(wrong("in de \"C\" \"D\"").contains("column 11: expected the end of the line"));
     assert!(wrong("in German \"C\"").contains("the code of a language"));
     assert!(wrong("in de \"C\"\nin de \"D\"").contains("one translation of each text"));

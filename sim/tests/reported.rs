@@ -67,7 +67,7 @@ fn what_is_seen_says_why_it_is_not_what_was_expected() {
     let cases = [
         (
             include_str!("reported/answer-after-a-write.raft"),
-            "at 2s: the last answer was to a write, x=1, and to no read",
+            "at 2s: the last response was to a write, x=1, not to a read",
         ),
         (
             include_str!("reported/voters-without-a-leader.raft"),
@@ -216,7 +216,7 @@ fn nothing_is_left_undone_in_silence() {
         ("at 0s cut 1 -> 1", "no link to itself"),
         (
             "server 1 campaign off\nserver 2 campaign off\nat 1s settle",
-            "no quorum",
+            "do not form a quorum",
         ),
         (
             "members 1 2 3 witnesses 3\nat 1s write x=1\nat 2s force members 3 on 3",
