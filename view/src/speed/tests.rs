@@ -31,7 +31,7 @@ fn what_the_reader_plays_is_measured() {
     let said = results(&alone).said().unwrap();
     assert!(said.headline.starts_with("Half of the answers come within"));
     assert!(
-        said.more.ends_with("between clients and servers."),
+        said.more.contains("between clients and servers take"),
         "{said:?}"
     );
     // Whoever asks already is enough.

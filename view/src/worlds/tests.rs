@@ -114,7 +114,7 @@ fn another_scenario_is_told_as_it_goes() {
     assert_eq!(at(&of(&three).unwrap(), 9_000).headline, words.rule_broken);
     let end = at(&of(&(three + "at 4s heal")).unwrap(), 9_000);
     assert_eq!((end.headline, end.conflicts.len()), (words.rule_broken, 2));
-    assert!(end.more.ends_with("that were gone."), "{}", end.more);
+    assert!(end.more.ends_with("overdrew the account."), "{}", end.more);
     assert_eq!(cells(&end.verdicts[0]), ["yes", "no"]);
     assert_eq!(
         at(&of("servers 1").unwrap(), 0).headline,
