@@ -13,7 +13,8 @@ const SPAN_US: u64 = 5_000_000;
 const MOST_EVENTS: u64 = 8_000_000;
 
 fn main() {
-    let scenario = Scenario::parse(include_str!("../../scenarios/clean-election.raft"));
+    let text = raftworks_scenarios::EXAMPLES.get("clean-election");
+    let scenario = Scenario::parse(text.expect("a built-in scenario"));
     let scenario = Arc::new(scenario.expect("the scenario is one"));
     let all = Rule::all();
     let mut caught = Vec::new();
