@@ -1,21 +1,26 @@
-//! What a player in somebody else's page shows, and what its reader may do there.
+//! Settings of the embedded player: its views, its controls and the part of the run it plays.
+
+use raftworks_sim::{Run, Time};
 
 use crate::page::Panel;
 
-/// What stands beside the words.
+/// Maximum number of events that [`seek_caption`] simulates.
+const MAX_SEARCHED_EVENTS: u32 = 200_000;
+
+/// A view shown next to the caption.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum View {
-    /// The cluster.
+    /// The cluster view.
     Picture,
-    /// Its messages in time.
+    /// The message sequence diagram.
     Sequence,
-    /// Its application with Raft and without: what such a scenario shows, unless told otherwise.
+    /// The Raft vs. CRDTs comparison, the default for a scenario with an `application`.
     Worlds,
-    /// One of the panels.
+    /// One of the playground's panels.
     Panel(Panel),
 }
 
-/// The views that an embed can have, with the names that authors write.
+/// The values of the `views` attribute.
 pub const VIEWS: [(&str, View); 4] = [
     ("picture", View::Picture),
     ("logs", View::Panel(Panel::Logs)),
@@ -23,31 +28,31 @@ pub const VIEWS: [(&str, View); 4] = [
     ("requests", View::Panel(Panel::Requests)),
 ];
 
-/// What the reader may do.
+/// The controls offered to the user.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Controls {
-    /// Play, go through time, and act on the cluster.
+    /// Playback controls and fault injection. Playback waits at `invite` and `bet`.
     #[default]
     Full,
-    /// Play, and go through time.
+    /// Playback controls only.
     Basic,
-    /// Watch. The page around it has buttons of its own.
+    /// No controls. The host page drives the player.
     None,
 }
 
-/// All of them, with the names that authors write.
+/// The values of the `controls` attribute.
 pub const CONTROLS: [(&str, Controls); 3] = [
     ("full", Controls::Full),
     ("basic", Controls::Basic),
     ("none", Controls::None),
 ];
 
-/// How a player is embedded.
+/// The layout of an embedded player.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Embedding {
-    /// What it shows, from above.
+    /// The views, from top to bottom.
     pub views: Vec<View>,
-    /// What its reader may do.
+    /// The controls offered to the user.
     pub controls: Controls,
 }
 
@@ -60,8 +65,39 @@ impl Default for Embedding {
     }
 }
 
-/// What this name stands for.
+/// The time range to which playback and the timeline are limited. The default is unlimited.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Clip {
+    /// Start time, in microseconds.
+    pub start_us: u64,
+    /// End time, in microseconds.
+    pub end_us: Option<u64>,
+    /// Whether playback starts over at the end.
+    pub looping: bool,
+}
+
+/// Looks up a name in [`VIEWS`] or [`CONTROLS`].
 pub fn find<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
     let found = all.iter().find(|(known, _)| *known == name);
     found.map(|(_, one)| *one)
+}
+
+/// Advances the run to the first caption that starts with `prefix` and returns its time.
+///
+/// Returns `None` if the scenario ends first.
+pub fn seek_caption(run: &mut Run, prefix: &str) -> Option<Time> {
+    for _ in 0..MAX_SEARCHED_EVENTS {
+        let world = run.world();
+        if world
+            .caption()
+            .is_some_and(|it| it.text.starts_with(prefix))
+        {
+            return Some(world.now());
+        }
+        if run.next_time()? > run.scenario().until {
+            return None;
+        }
+        run.step_forward()?;
+    }
+    None
 }

@@ -72,6 +72,17 @@ pub struct LogsView {
     pub columns: u64,
 }
 
+/// Returns the number of columns needed for the longest log and the next entry.
+pub fn columns_needed(world: &World) -> u64 {
+    longest(world) + 1
+}
+
+fn longest(world: &World) -> u64 {
+    let hosts = world.hosts().iter();
+    let lengths = hosts.map(|host| host.server().log().last().index.0);
+    lengths.max().unwrap_or(0)
+}
+
 /// The window of the logs that starts at `first`; at the end when there is none. Only
 /// the rows in `shown` have cells.
 pub fn logs(
@@ -80,11 +91,7 @@ pub fn logs(
     columns: u64,
     shown: &std::ops::Range<usize>,
 ) -> LogsView {
-    let lengths = world
-        .hosts()
-        .iter()
-        .map(|host| host.server().log().last().index.0);
-    let longest = lengths.max().unwrap_or(0);
+    let longest = longest(world);
     // One column is left empty at the end: that is where the next entry goes.
     let latest = (longest + 2).saturating_sub(columns).max(1);
     let first = first.unwrap_or(latest).clamp(1, latest);

@@ -91,7 +91,8 @@ pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
     });
     let is_told = match audience {
         Audience::Learner => true,
-        Audience::Guest => is_undisturbed,
+        // An invited action is part of the script, so its caption stays.
+        Audience::Guest => is_undisturbed || (world.has_script() && world.caption().is_some()),
         Audience::Explorer => false,
     };
     match world.caption() {

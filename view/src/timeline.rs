@@ -8,6 +8,7 @@ use std::fmt::Write as _;
 
 use raftworks_sim::{Mark, MarkKind, Run, ServerId, Term};
 
+use super::embedding::Clip;
 use super::fixed::tenths;
 use super::term_class;
 
@@ -100,6 +101,8 @@ pub struct TimelineView {
     pub replies: String,
     /// Violations, likewise.
     pub violations: String,
+    /// The time at the left end, in microseconds.
+    pub start_us: u64,
     /// The time at the right end, in microseconds.
     pub whole_us: u64,
     /// The last moment that was simulated.
@@ -110,6 +113,8 @@ pub struct TimelineView {
 /// added, so that a long run costs no more than a short one.
 #[derive(Default)]
 pub struct Chart {
+    /// The time range that is drawn.
+    clip: Clip,
     /// Which run it is of, as its player tells them apart.
     generation: u64,
     whole_us: u64,
@@ -153,20 +158,38 @@ impl Strokes {
 }
 
 impl Chart {
+    /// Limits the chart to the clip's time range.
+    pub fn set_clip(&mut self, clip: Clip) {
+        if self.clip != clip {
+            *self = Chart {
+                clip,
+                ..Chart::default()
+            };
+        }
+    }
+
     /// The scrub bar of this run. Another `generation` is another run.
     pub fn follow(&mut self, run: &Run, generation: u64) -> TimelineView {
-        let whole_us = whole_us(run);
+        let start_us = self.clip.start_us;
+        let whole_us = self.clip.end_us.unwrap_or_else(|| match whole_us(run) {
+            whole_us if whole_us > start_us => whole_us,
+            _ => start_us.saturating_add(LEAST_US),
+        });
         let before = self.drawn.saturating_sub(1);
         let goes_on = (self.generation, self.whole_us) == (generation, whole_us)
             && run.marks_from(before).next() == self.last.as_ref().or(run.marks_from(0).next());
         if !goes_on {
             *self = Chart {
+                clip: self.clip,
                 generation,
                 whole_us,
                 ..Chart::default()
             };
         }
-        let x_of = |us: u64| us as f64 / whole_us as f64 * WIDTH;
+        let x_of = |us: u64| {
+            let offset_us = us.clamp(start_us, whole_us) - start_us;
+            offset_us as f64 / (whole_us - start_us) as f64 * WIDTH
+        };
         for mark in run.marks_from(self.drawn) {
             self.draw(run, mark, x_of(mark.time.0));
             self.drawn += 1;
@@ -176,10 +199,12 @@ impl Chart {
     }
 
     fn draw(&mut self, run: &Run, mark: &Mark, x: f64) {
-        if let Some(lane) = LANES.iter().position(|kind| *kind == mark.kind) {
-            self.lanes[lane].add(x);
+        if (self.clip.start_us..=self.whole_us).contains(&mark.time.0) {
+            if let Some(lane) = LANES.iter().position(|kind| *kind == mark.kind) {
+                self.lanes[lane].add(x);
+            }
+            self.note(mark, x);
         }
-        self.note(mark, x);
         let who = mark.server;
         match mark.kind {
             // A candidate that is cut off unseats nobody.
@@ -270,6 +295,7 @@ impl Chart {
             said,
             replies,
             violations,
+            start_us: self.clip.start_us,
             whole_us: self.whole_us,
             frontier: end,
         }

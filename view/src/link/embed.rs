@@ -1,37 +1,56 @@
-//! What the address of an embed asks for: `?scenario=clean-election&seed=3&start=1.2s`.
+//! The URL format of `embed.html`, such as `?scenario=clean-election&seed=3&start=1.2s`.
 
-use raftworks_sim::Time;
+use std::sync::Arc;
+
 use raftworks_sim::scenario::parse_time;
+use raftworks_sim::{Run, Time};
 
 use super::{
     Link, LinkError, Pairs, Source, Wanted, decode, number, pairs, shorten, source, value,
 };
-use crate::embedding::{CONTROLS, Controls, Embedding, VIEWS, View, find};
+use crate::embedding::{CONTROLS, Clip, Controls, Embedding, VIEWS, View, find, seek_caption};
 use crate::{pace, words, worlds};
 
-/// What the address of an embed asks for.
+/// The settings in the URL of an embed.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Embed {
     /// The scenario.
     pub source: Source,
-    /// The moment of a share link, with what was done before it.
+    /// The position and actions of a share link.
     pub link: Option<Link>,
-    /// Another seed than the scenario's.
+    /// A seed that overrides the scenario's.
     pub seed: Option<u64>,
-    /// Where it begins.
+    /// Start time.
     pub start: Time,
-    /// How fast it plays.
+    /// The event count at the start, if the start was given as a caption.
+    pub start_moment: Option<u64>,
+    /// End time. A loop without an explicit end uses the scenario's `until`.
+    pub end: Option<Time>,
+    /// Whether playback starts over at the end.
+    pub looping: bool,
+    /// Simulated seconds per second.
     pub speed: f64,
-    /// Whether it starts by itself when it comes into view.
+    /// Whether playback starts when the player scrolls into view.
     pub autoplay: bool,
-    /// `light`, `dark`, or whatever the reader's system says.
+    /// `light` or `dark`; `None` follows the system.
     pub theme: Option<String>,
-    /// What it shows, and what its reader may do.
+    /// The views and controls.
     pub embedding: Embedding,
 }
 
-/// Reads the address of an embed. A text of one's own, or what a share link says, stands behind
-/// the `#`, which no server sees.
+impl Embed {
+    /// Returns the range to which playback is limited.
+    pub fn clip(&self) -> Clip {
+        Clip {
+            start_us: self.start.0,
+            end_us: self.end.map(|end| end.0),
+            looping: self.looping,
+        }
+    }
+}
+
+/// Parses the URL of an embed. Scenario text and share links go in the fragment, which browsers
+/// do not send to the server.
 pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
     let mut pairs = pairs(query.trim_start_matches('?'))?;
     pairs.extend(super::pairs(fragment.trim_start_matches('#'))?);
@@ -40,14 +59,25 @@ pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
         None => None,
     };
     let (source, scenario) = source(&pairs)?;
+    let scenario = Arc::new(scenario);
     let has_worlds = scenario.cluster.application.is_some() && value(&pairs, "views").is_none();
-    let start = match value(&pairs, "start") {
-        None => Time(0),
-        Some(text) => {
-            let time = parse_time(text);
-            time.ok_or_else(|| bad("start", text, Wanted::NumberLike("1.2s")))?
-        }
+    let seed = number(&pairs, "seed", u64::MAX)?;
+    let mut run = match &link {
+        Some(link) => Run::replay(Arc::clone(&scenario), link.seed, link.actions.clone()),
+        None => Run::new(Arc::clone(&scenario), seed.unwrap_or(scenario.seed)),
     };
+    let (start, start_moment) = position(&pairs, "start", &mut run)?.unwrap_or((Time(0), None));
+    let looping = flag(&pairs, "loop").unwrap_or(false);
+    let end = position(&pairs, "end", &mut run)?.map(|(time, _)| time);
+    let end = end.or(looping.then_some(scenario.until));
+    let initial_us = match &link {
+        Some(link) if start == Time(0) => link.time_us,
+        _ => start.0,
+    };
+    if let Some(end) = end.filter(|end| end.0 <= initial_us) {
+        let found = value(&pairs, "end").map_or_else(|| words::time(end.0), str::to_owned);
+        return Err(bad("end", &found, Wanted::TimeAfter(initial_us)));
+    }
     let speed = match value(&pairs, "speed") {
         None if has_worlds => pace::clamp_speed(worlds::speed(&scenario)),
         None => pace::DEFAULT_SPEED,
@@ -60,17 +90,16 @@ pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
     if let Some(found) = value(&pairs, "theme").filter(|found| !is_theme(found)) {
         return Err(bad("theme", found, Wanted::OneOf("light, dark, auto")));
     }
-    let is_unknown = |found: &&str| words::Language::of(found).is_none();
-    if let Some(found) = value(&pairs, "lang").filter(is_unknown) {
-        return Err(bad("lang", found, Wanted::OneOf("en, de")));
-    }
     Ok(Embed {
         source,
         link,
         start,
-        seed: number(&pairs, "seed", u64::MAX)?,
+        start_moment,
+        end,
+        looping,
+        seed,
         speed,
-        autoplay: !matches!(value(&pairs, "autoplay"), Some("0" | "false" | "no")),
+        autoplay: flag(&pairs, "autoplay").unwrap_or(true),
         theme: value(&pairs, "theme")
             .filter(|theme| *theme != "auto")
             .map(str::to_owned),
@@ -85,6 +114,26 @@ pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
     })
 }
 
+/// Parses a time, or the first words of a caption. For a caption, also returns the event count.
+fn position(
+    pairs: &Pairs,
+    name: &str,
+    run: &mut Run,
+) -> Result<Option<(Time, Option<u64>)>, LinkError> {
+    let Some(text) = value(pairs, name) else {
+        return Ok(None);
+    };
+    if let Some(time) = parse_time(text) {
+        return Ok(Some((time, None)));
+    }
+    let time = seek_caption(run, text).ok_or_else(|| bad(name, text, Wanted::TimeOrCaption))?;
+    Ok(Some((time, Some(run.moment()))))
+}
+
+fn flag(pairs: &Pairs, name: &str) -> Option<bool> {
+    value(pairs, name).map(|text| !matches!(text, "0" | "false" | "no"))
+}
+
 fn bad(name: &str, found: &str, expected: Wanted) -> LinkError {
     LinkError::BadPart {
         name: name.to_owned(),
@@ -93,7 +142,7 @@ fn bad(name: &str, found: &str, expected: Wanted) -> LinkError {
     }
 }
 
-/// Several, with a space between them.
+/// Parses a space-separated list of views.
 fn views(pairs: &Pairs) -> Result<Vec<View>, LinkError> {
     let Some(text) = value(pairs, "views") else {
         return Ok(Embedding::default().views);
@@ -116,7 +165,7 @@ fn controls(pairs: &Pairs) -> Result<Controls, LinkError> {
     found.ok_or_else(|| bad("controls", name, Wanted::OneOf("full, basic, none")))
 }
 
-/// A decimal number with at most three digits after the point.
+/// Parses a decimal number with at most three decimal places.
 fn thousandths(text: &str) -> Option<u32> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let whole: u32 = whole.parse().ok()?;
@@ -134,7 +183,7 @@ mod tests {
     use crate::page::Panel;
 
     #[test]
-    fn embeds_take_few_words_and_refuse_the_rest() {
+    fn parses_valid_settings_and_rejects_invalid_ones() {
         let query = "?scenario=clean-election&seed=9&start=1.2s&autoplay=0&theme=dark";
         let embed = decode_embed(query, "").unwrap();
         let source = Source::Shipped("clean-election");
@@ -148,7 +197,9 @@ mod tests {
             "speed=fast",
             "start=soon",
             "theme=blue",
-            "lang=fr",
+            "end=never",
+            "start=2s&end=1s",
+            "start=99s&loop=1",
             "views=log",
             "views=",
             "controls=all",
@@ -160,14 +211,27 @@ mod tests {
         let embedding = decode_embed(query, "").unwrap().embedding;
         assert_eq!(embedding.views, [View::Picture, View::Panel(Panel::Logs)]);
         assert_eq!(embedding.controls, Controls::None);
-        // A text of the author's own is in the part that no server sees.
+        // Scenario text goes in the fragment.
         let own = decode_embed("?theme=dark", "#text=servers+3%0A").unwrap();
         assert_eq!(own.source, Source::Text("servers 3\n".to_owned()));
-        // What is shared can be shown there, too.
+        // So does a share link.
         let moment = "#v=2&scenario=leader-crash&seed=3&at=700&do=600+at+1s+crash+3";
         let link = decode_embed("?autoplay=0", moment).unwrap().link.unwrap();
         assert_eq!((link.seed, link.moment, link.actions.len()), (3, 700, 1));
         let error = decode_embed("", "#text=srvers+3").unwrap_err();
         assert!(error.to_string().contains("line 1, column 1"), "{error}");
+    }
+
+    #[test]
+    fn start_and_end_accept_captions_and_loop_defaults_to_until() {
+        let text = "#text=servers 3\nuntil 2s\nat 300ms say \"One.\"\nat 700ms say \"Two.\"";
+        let clip = |query| decode_embed(query, text).unwrap().clip();
+        let captions = clip("start=One&end=Two");
+        assert_eq!(
+            (captions.start_us, captions.end_us),
+            (300_000, Some(700_000))
+        );
+        assert_eq!(clip("loop=1").end_us, Some(2_000_000));
+        assert_eq!(clip("lang=fr"), Clip::default());
     }
 }

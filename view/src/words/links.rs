@@ -24,6 +24,8 @@ pub struct Links {
     pub number_between: Text<2>,
     pub number_like: Text<1>,
     pub time_between: Text<2>,
+    pub time_after: Text<1>,
+    pub time_or_caption: &'static str,
     pub one_of: Text<1>,
     pub in_order: &'static str,
 }
@@ -57,6 +59,8 @@ fn wanted(expected: Wanted) -> String {
         }
         Wanted::NumberBetween(least, most) => words.number_between.with([&least, &most]),
         Wanted::TimeBetween(least, most) => words.time_between.with([&span(least), &span(most)]),
+        Wanted::TimeAfter(time_us) => words.time_after.with([&span(time_us)]),
+        Wanted::TimeOrCaption => words.time_or_caption.to_owned(),
         Wanted::OneOf(known) => words.one_of.with([&known]),
         Wanted::NumberLike(example) => words.number_like.with([&example]),
         Wanted::ActionsInOrder => words.in_order.to_owned(),

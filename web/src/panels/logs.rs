@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::inspector::samples;
 use crate::browser;
 use crate::player::{Pace, Player};
-use crate::ui::{button, button_if, use_view};
+use crate::ui::{button, button_if, use_size, use_view};
 use raftworks_view::Selection;
 use raftworks_view::diagram::lane_of;
 use raftworks_view::journey::{JourneyView, StopView, journey};
@@ -21,6 +21,11 @@ const ROW: f64 = 30.0;
 const ROWS: usize = 14;
 /// How far the wheel turns for one column.
 const COLUMN_OF_WHEEL: f64 = 40.0;
+
+/// Width of the narrowest readable column, including its spacing, in CSS pixels.
+const MIN_COLUMN_PX: f64 = 19.0;
+/// Width that the server names take, in CSS pixels.
+const NAMES_PX: f64 = 84.0;
 
 /// What stands at the cells, and is told below them.
 const MARK: &str = "legend-next";
@@ -36,6 +41,8 @@ pub(crate) struct LogsProps {
     pub select: Callback<Selection>,
     /// How many columns fit.
     pub columns: u64,
+    /// Whether to add narrower columns before hiding old entries.
+    pub compresses: bool,
 }
 
 /// A place in the table: a row, and an index.
@@ -49,13 +56,23 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     let top = use_state_eq(|| 0_usize);
     let hovered = use_state_eq(|| None::<Place>);
     let cursor = use_state_eq(|| None::<Place>);
+    let section = use_node_ref();
+    let (width, _) = use_size(&section);
+    let max_columns = if props.compresses {
+        props
+            .columns
+            .max(((width - NAMES_PX) / MIN_COLUMN_PX) as u64)
+    } else {
+        props.columns
+    };
     let view = use_view(
         &props.player,
         Pace::Calm,
-        (*first, props.columns, *top),
-        |(first, columns, top), run, _| {
+        (*first, (props.columns, max_columns), *top),
+        |(first, (min, max), top), run, _| {
+            let columns = logs::columns_needed(run.world()).clamp(*min, *max);
             let shown = top.saturating_sub(2)..top + ROWS;
-            logs::logs(run.world(), *first, *columns, &shown)
+            logs::logs(run.world(), *first, columns, &shown)
         },
     );
     let told = use_view(
@@ -90,7 +107,7 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     let onkeydown = keys(&view, &first, &cursor, unpoint.clone());
     let onmouseleave = unpoint.reform(|_: MouseEvent| ());
     html! {
-        <section class="logs" data-part="logs" aria-label={words::stage().logs}>
+        <section ref={section} class="logs" data-part="logs" aria-label={words::stage().logs}>
             <div class="panel-head">
                 <h2>{ words::stage().logs }</h2>
                 <div class="window">{ window(&view, &first) }</div>

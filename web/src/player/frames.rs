@@ -75,8 +75,10 @@ impl Player {
             self.0.reading.spend(wall_ms);
             let now_us = self.0.time_us.get();
             let limit = self.0.cues.borrow_mut().spend(now_us as u64, wall_ms);
+            let limit = limit.into_iter().chain(self.clip().end_us).min();
             let most_us = limit.map_or(f64::MAX, |us| (us as f64 - now_us).max(0.0));
             self.advance(pace::advance_us(wall_ms, speed).min(most_us), started);
+            self.finish_clip();
         }
         self.tell(time_ms);
         self.draw();

@@ -16,7 +16,7 @@ pub(super) struct Questions {
     answers: RefCell<Vec<(Arc<Question>, usize)>>,
     /// On whom the reader bet, by the number of the text that asked.
     bets: RefCell<Vec<(u32, ServerId)>>,
-    /// Whether the reader can do what a scenario invites them to do: only *Learn* asks them.
+    /// Whether the reader can do what a scenario invites them to do, as in *Learn* and embeds.
     invites: Cell<bool>,
     /// Whether the scenario does by itself what the reader is asked to do next.
     shows: Cell<bool>,
@@ -48,6 +48,13 @@ impl Questions {
             return false;
         }
         self.shows.set(false);
+        self.is_unanswered(world)
+    }
+
+    fn is_unanswered(&self, world: &World) -> bool {
+        let Some(caption) = world.caption() else {
+            return false;
+        };
         let asks = caption.question.as_ref();
         let asks = asks.is_some_and(|question| self.answer(question).is_none());
         let bets = caption.bet.is_some() && self.bet(caption.number).is_none();
@@ -71,6 +78,11 @@ impl Player {
     /// From now on, time waits for what the reader is invited to do, or goes on without them.
     pub fn set_inviting(&self, invites: bool) {
         self.0.questions.invites.set(invites);
+    }
+
+    /// Returns whether the current caption has a question or bet that playback should wait for.
+    pub fn awaits_answer(&self) -> bool {
+        self.with(|run, _| self.0.questions.is_unanswered(run.world()))
     }
 
     /// What the reader answered to a question.

@@ -1,8 +1,8 @@
 //! *Learn*: ten chapters. The scenario tells; the reader bets on the picture, does what the
 //! scenario asks for, and takes one sentence away.
 
-use raftworks_sim::{Invitation, MarkKind, Rule, Run, World};
-use raftworks_view::command::{Command, Move, verb_of};
+use raftworks_sim::{MarkKind, Rule, Run, World};
+use raftworks_view::command::{Command, Move};
 use raftworks_view::page::{Change, Room};
 use raftworks_view::scenarios::{self, ScenarioFile, chapter, chapter_file};
 use raftworks_view::words;
@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::browser::{self, CHAPTER};
 use crate::player::{Pace, Player};
-use crate::ui::invitation::{Invited, is_bet_open, open_invitation};
+use crate::ui::invitation::{BetOutcome, Prompt};
 use crate::ui::words::Words;
 use crate::ui::{Ui, use_view};
 
@@ -88,11 +88,6 @@ pub struct LearnProps {
 /// What the reader is asked at a moment.
 #[derive(Clone, PartialEq, Debug)]
 struct Asked {
-    invitation: Option<Invitation>,
-    /// Whether a bet is open.
-    bets: bool,
-    /// What became of the bet that this sentence decides.
-    outcome: Option<String>,
     /// Whether this is the sentence to take away.
     remember: bool,
     next: Option<&'static str>,
@@ -104,15 +99,8 @@ struct Asked {
 
 fn asked_at(player: &Player, world: &World) -> Asked {
     let caption = world.caption();
-    let outcome = caption.and_then(|caption| {
-        let bet = player.bet(caption.number.checked_sub(1)?)?;
-        (!caption.winners.is_empty()).then(|| words::bet_outcome(bet, &caption.winners))
-    });
     let number = player.scenario_key().and_then(chapter);
     Asked {
-        invitation: open_invitation(player, world),
-        bets: is_bet_open(player, world),
-        outcome,
         remember: caption.is_some_and(|caption| caption.remember),
         is_left: number.is_some() && caption.is_none() && !world.has_script(),
         next: number
@@ -136,23 +124,10 @@ pub fn Learn(props: &LearnProps) -> Html {
         }
     });
     let words = words::player();
-    let show = {
-        let player = player.clone();
-        Callback::from(move |_: MouseEvent| player.just_show())
-    };
-    let waits = asked.bets || asked.invitation.is_some();
-    let outcome = asked.outcome.as_ref().map(|outcome| {
-        html! { <p class="more dare" data-part="outcome">{ outcome }</p> }
-    });
+    let outcome = html! { <BetOutcome player={player.clone()} /> };
     html! {
             <Words ui={ui.clone()} after={outcome}>
-                if waits {
-                    <p class="more dare">{ if asked.bets { words.place_your_bet } else { words.your_turn } }</p>
-                    if let Some(invitation) = asked.invitation.as_ref().filter(|it| it.servers.is_empty()) {
-                        { pill(ui, &invitation.action) }
-                    }
-                    <p class="do"><Invited player={player.clone()} in_a_row=true /><button type="button" class="plain" data-does="just-show-me" onclick={show}>{ words.just_show_me }</button></p>
-                }
+                <Prompt player={player.clone()} has_picture=true />
                 if asked.is_left {
                     <p class="more dare">{ words.you_took_over }</p>
                     <div class="do">
@@ -164,17 +139,6 @@ pub fn Learn(props: &LearnProps) -> Html {
                 }
             </Words>
     }
-}
-
-/// The one thing that is to be done, on a button.
-fn pill(ui: &Ui, action: &raftworks_sim::Action) -> Html {
-    let (player, action) = (ui.player.clone(), action.clone());
-    let label = verb_of(&action);
-    let onclick = Callback::from(move |_: MouseEvent| {
-        player.act(action.clone());
-        player.play();
-    });
-    html! { <button type="button" class="pill" data-part="invited" {onclick}>{ label }</button> }
 }
 
 /// After the last sentence: the next chapter, and what would go wrong without its rule.

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::{Invitation, ServerId, World};
+use raftworks_sim::{Action, Invitation, ServerId, World};
 use raftworks_view::command::verb_of;
 use raftworks_view::picture::Topic;
 use raftworks_view::words;
@@ -29,6 +29,80 @@ pub fn open_invitation(player: &Player, world: &World) -> Option<Invitation> {
 pub fn is_bet_open(player: &Player, world: &World) -> bool {
     let caption = world.caption();
     caption.is_some_and(|it| it.bet.is_some() && player.bet(it.number).is_none())
+}
+
+/// Properties of [`BetOutcome`].
+#[derive(Properties, PartialEq)]
+pub struct BetOutcomeProps {
+    /// The player.
+    pub player: Player,
+}
+
+/// The result of the user's bet, shown with the caption that decides it.
+#[component]
+pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
+    let outcome = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
+        let caption = run.world().caption()?;
+        let bet = player.bet(caption.number.checked_sub(1)?)?;
+        (!caption.winners.is_empty()).then(|| words::bet_outcome(bet, &caption.winners))
+    });
+    html! {
+        if let Some(outcome) = &*outcome {
+            <p class="more dare" data-part="outcome">{ outcome }</p>
+        }
+    }
+}
+
+/// Properties of [`Prompt`].
+#[derive(Properties, PartialEq)]
+pub struct PromptProps {
+    /// The player.
+    pub player: Player,
+    /// Whether the cluster view is shown. It has the button for an action on a single server.
+    pub has_picture: bool,
+}
+
+/// The text and buttons below a caption that asks the user to bet or to perform an action.
+#[component]
+pub fn Prompt(props: &PromptProps) -> Html {
+    let player = &props.player;
+    let view = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
+        let world = run.world();
+        (is_bet_open(player, world), open_invitation(player, world))
+    });
+    let (bets, invitation) = &*view;
+    if !bets && invitation.is_none() {
+        return Html::default();
+    }
+    let action = invitation.as_ref().and_then(|it| match it.servers[..] {
+        [] => Some(it.action.clone()),
+        [server] if !props.has_picture && !bets => Some(it.action.clone().aimed_at(server)),
+        _ => None,
+    });
+    let words = words::player();
+    let skip = {
+        let player = player.clone();
+        Callback::from(move |_: MouseEvent| player.just_show())
+    };
+    html! {
+        <>
+            <p class="more dare">{ if *bets { words.place_your_bet } else { words.your_turn } }</p>
+            if let Some(action) = action {
+                { action_button(player, action) }
+            }
+            <p class="do"><Invited player={player.clone()} in_a_row=true /><button type="button" class="plain" data-does="just-show-me" onclick={skip}>{ words.just_show_me }</button></p>
+        </>
+    }
+}
+
+/// Renders a button that performs the action and resumes playback.
+fn action_button(player: &Player, action: Action) -> Html {
+    let (player, label) = (player.clone(), verb_of(&action));
+    let onclick = Callback::from(move |_: MouseEvent| {
+        player.act(action.clone());
+        player.play();
+    });
+    html! { <button type="button" class="pill" data-part="invited" {onclick}>{ label }</button> }
 }
 
 /// Properties of [`Invited`].

@@ -36,6 +36,7 @@ pub fn Time(props: &TimeProps) -> Html {
     let chart = use_mut_ref(Chart::default);
     let key = (player.clone(), chart);
     let view = use_view(player, Pace::Calm, key, |(player, chart), run, _| {
+        chart.borrow_mut().set_clip(player.clip());
         chart.borrow_mut().follow(run, player.generation())
     });
     let now = use_view(player, Pace::Calm, (), |(), run, head| {
@@ -76,7 +77,7 @@ pub fn Time(props: &TimeProps) -> Html {
     let onkeydown = keys(player, view.whole_us);
     html! {
         <div class="time">
-            <div class="bar" ref={bar} data-part="bar" role="slider" tabindex="0" aria-label={words::player().bar} aria-valuemin="0"
+            <div class="bar" ref={bar} data-part="bar" role="slider" tabindex="0" aria-label={words::player().bar} aria-valuemin={(view.start_us / 1_000).to_string()}
                 aria-valuemax={(view.whole_us / 1_000).to_string()} aria-valuenow={(time_us / 1_000).to_string()} aria-valuetext={spoken}
                 onpointerdown={scrub.0} onpointermove={scrub.1} onpointerup={scrub.2.clone()} onpointercancel={scrub.2} {onkeydown}>
                 <svg aria-hidden="true" viewBox={format!("0 0 {} {HIGH}", width.max(1.0))}>
@@ -94,12 +95,13 @@ pub fn Time(props: &TimeProps) -> Html {
 pub fn use_needle(player: &Player, needle: &NodeRef, whole_us: u64, width: f64) {
     let needle = needle.clone();
     use_effect_with(
-        (player.clone(), whole_us, width),
-        move |(player, whole_us, width)| {
-            let (whole_us, width) = (*whole_us, *width);
+        (player.clone(), player.clip().start_us, whole_us, width),
+        move |(player, start_us, whole_us, width)| {
+            let (start_us, whole_us, width) = (*start_us, *whole_us, *width);
+            let length_us = whole_us.saturating_sub(start_us).max(1) as f64;
             let last = Cell::new(-1.0);
             let sink = move |_: &Run, now_us: u64| {
-                let x = (now_us as f64 / whole_us.max(1) as f64 * width).min(width);
+                let x = now_us.saturating_sub(start_us) as f64 / length_us * width;
                 let x = x.clamp(1.0, (width - 1.0).max(1.0));
                 if (last.replace(x) - x).abs() > 0.04
                     && let Some(needle) = needle.cast::<Element>()
@@ -139,12 +141,13 @@ pub fn use_scrubbing(
             ))
         }
     };
-    let whole_us = whole_us as f64;
+    let start_us = player.clip().start_us;
+    let length_us = whole_us.saturating_sub(start_us) as f64;
     let seek = {
         let (player, place) = (player.clone(), place.clone());
         move |event: &PointerEvent| {
             if let Some((x, _, width)) = place(event) {
-                player.scrub_to(((x / width).clamp(0.0, 1.0) * whole_us) as u64);
+                player.scrub_to(start_us + ((x / width).clamp(0.0, 1.0) * length_us) as u64);
             }
         }
     };
@@ -183,7 +186,8 @@ pub fn use_scrubbing(
 fn keys(player: &Player, whole_us: u64) -> Callback<KeyboardEvent> {
     let player = player.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let (now, step) = (player.head().time_us, whole_us / 10);
+        let now = player.head().time_us;
+        let step = whole_us.saturating_sub(player.clip().start_us) / 10;
         let to = match event.key().as_str() {
             "PageUp" => now.saturating_sub(step),
             "PageDown" => now.saturating_add(step).min(whole_us),

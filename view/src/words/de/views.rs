@@ -70,6 +70,8 @@ pub(in crate::words) const LINKS: Links = Links {
     number_like: text("eine Zahl wie {0}"),
     time_between: text("eine Zeit von {0} bis {1}"),
     one_of: text("eines von {0}"),
+    time_after: text("eine Zeit nach {0}"),
+    time_or_caption: "eine Zeit wie 1.2s oder die ersten Wörter eines Texts im Szenario",
     in_order: "Aktionen in der Reihenfolge ihrer Ereignisse",
 };
 

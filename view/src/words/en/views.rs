@@ -70,6 +70,8 @@ pub(in crate::words) const LINKS: Links = Links {
     number_like: text("a number such as {0}"),
     time_between: text("a time from {0} to {1}"),
     one_of: text("one of {0}"),
+    time_after: text("a time after {0}"),
+    time_or_caption: "a time such as 1.2s, or the first words of a caption",
     in_order: "actions in the order of their events",
 };
 
