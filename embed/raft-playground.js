@@ -1,363 +1,631 @@
-// <raft-playground scenario="leader-crash" start="0.6s"></raft-playground>: a living Raft
-// cluster in a page. This script makes the frame that the player lives in and talks to it;
-// it touches nothing else. Documented in docs/embed-web-page.md.
+// The <raft-playground> custom element.
+//
+// The element runs the player (embed.html) in a frame and talks to it with postMessage; the
+// other end is embed.js. A player from another origin is untrusted: its frame is sandboxed, and
+// its messages can only resize the element, answer calls and fire the events listed below.
 
-const HERE = new URL("./", import.meta.url).href;
-const VERSION = 1;
-/** What stands in the frame's address, by the attribute that says it. */
-const ADDRESS = ["scenario", "seed", "start", "speed", "theme", "lang", "views", "controls"];
-const ALL = [...ADDRESS, "end", "loop", "autoplay", "together", "src", "player", "loading", "link", "width", "height", "title"];
-/** Attributes that any element may have; those of frameworks are no plain words. */
-const EVERYWHERE = /^(on.*|.*[^a-z].*|accesskey|autofocus|class|dir|draggable|exportparts|hidden|id|inert|is|item[a-z]+|lang|nonce|part|popover|role|slot|spellcheck|style|tabindex|translate)$/;
+const PROTOCOL = 1;
+// Kept in a variable because bundlers treat `new URL(…, import.meta.url)` as an asset to bundle.
+const SCRIPT_URL = import.meta.url;
 
-const PAPER = ["beforeprint", "afterprint"];
-
-const seconds = (text, name) => {
-  if (text == null) return undefined;
-  const [, number, unit] = /^([\d.]+)(us|ms|s)$/.exec(text.trim()) ?? [];
-  if (number) return Math.round(number * { us: 1, ms: 1e3, s: 1e6 }[unit]) / 1e6;
-  throw new Error(`${name}="${text}": expected a time such as 1.2s or 600ms`);
+const SOURCE_ATTRIBUTES = ["scenario", "src", "text", "link"];
+const STRING_ATTRIBUTES = [
+  ...SOURCE_ATTRIBUTES,
+  ...["player", "seed", "start", "end", "speed", "views", "controls", "theme", "loading", "width", "height"],
+];
+const BOOLEAN_ATTRIBUTES = ["autoplay", "loop", "together"];
+const ATTRIBUTES = [...STRING_ATTRIBUTES, ...BOOLEAN_ATTRIBUTES, "lang", "title"];
+/** Valid values of the enumerated attributes. Any other value falls back to the default. */
+const KEYWORDS = {
+  controls: ["full", "basic", "none"],
+  lang: ["en", "de"],
+  loading: ["lazy", "eager", "click"],
+  theme: ["auto", "light", "dark"],
 };
+/** Global HTML attributes, and names such as `data-x` that frameworks add. */
+const GLOBAL_ATTRIBUTE =
+  /^(on.*|.*[^a-z].*|accesskey|autofocus|class|dir|draggable|exportparts|hidden|id|inert|is|item[a-z]+|nonce|part|popover|role|slot|spellcheck|style|tabindex|translate)$/;
+const PLAYER_EVENTS = ["ready", "play", "pause", "ended", "timeupdate", "leaderchange", "commit", "caption", "violation"];
 
-const SYSTEM = matchMedia("(prefers-color-scheme: dark)");
+/** Time that a loaded frame has to answer the first message. */
+const HANDSHAKE_TIMEOUT_MS = 5000;
+/** Time after which the page's background is read again, in case its theme switch is animated. */
+const THEME_TRANSITION_MS = 500;
+const MAX_HEIGHT_PX = 4000;
+const SETUP_HELP =
+  'Copy the files of the raft-playground package to your site and set the player attribute: for example, copy node_modules/raft-playground to public/raft-playground and set player="/raft-playground/".';
 
-/** Whether the page around this element is dark now, by whatever switch it has. */
-const isDark = (element) => {
-  const pen = document.createElement("canvas").getContext("2d", { willReadFrequently: true });
-  for (let it = element; it; it = it.parentElement ?? it.getRootNode().host) {
-    pen.clearRect(0, 0, 1, 1);
-    pen.fillStyle = getComputedStyle(it).backgroundColor;
-    pen.fillRect(0, 0, 1, 1);
-    const [red, green, blue, opaque] = pen.getImageData(0, 0, 1, 1).data;
-    if (opaque > 127) return 0.3 * red + 0.6 * green + 0.1 * blue < 110;
+const STYLES = `
+  :host { display: block; position: relative; max-width: 100%; }
+  :host([hidden]), [hidden] { display: none !important; }
+  .box { height: 100%; overflow: hidden; }
+  .spacer { aspect-ratio: 4 / 3; width: 100%; min-height: 480px; max-height: 600px; }
+  iframe, button { position: absolute; inset: 0; width: 100%; height: 100%; border: 0; border-radius: 14px; }
+  button {
+    display: flex; flex-direction: column; align-items: center; justify-content: center; gap: 16px;
+    padding: 24px; background: #8882; color: inherit; font: inherit; cursor: pointer;
   }
-  const scheme = getComputedStyle(document.documentElement).colorScheme;
-  return /dark/.test(scheme) && (!/light/.test(scheme) || SYSTEM.matches);
-};
-
-class RaftPlayground extends HTMLElement {
-  static observedAttributes = ALL;
-
-  #frame;
-  /** The scenario that stood in the element: it is still there when the element is moved. */
-  #own;
-  #state = {};
-  #calls = new Map();
-  #next = 0;
-  /** Settled when the player answers, or cannot any more. */
-  #ready;
-  #run = 0;
-  /** Whoever asks the player for something does not wait until a reader scrolls to it. */
-  #asked = false;
-  #theme;
-  #host = new MutationObserver(() => this.#follow());
-  #isSeen = false;
-  /** Whether it waits while another one plays. */
-  #waits = false;
-  /** Whether nobody has started it yet. */
-  #isNew = true;
-
-  /** Those that would play, and the one of them that does. */
-  static #eager = new Set();
-  static #active;
-  static #sight = new IntersectionObserver((all) => {
-    for (const { target, isIntersecting } of all) target.#isSeen = isIntersecting;
-    RaftPlayground.#share();
-  });
-
-  /** One plays at a time: whoever was started last, or else the first that is seen. */
-  static #share(started) {
-    const seen = [...this.#eager].filter((it) => it.#isSeen);
-    this.#active = [started, this.#active].find((it) => seen.includes(it)) ?? seen[0];
-    for (const it of seen) {
-      const waits = it !== this.#active;
-      if (waits !== it.#waits) it.#post({ call: -1, name: waits ? "pause" : "play" });
-      it.#waits = waits;
-    }
+  button svg { flex: none; width: min(240px, 60%); max-height: 70%; fill: currentcolor; }
+  button b { font-size: 1.25em; overflow-wrap: anywhere; }
+  .cluster { opacity: .25; }
+  p { margin: 0; padding: 8px 12px; background: canvas; color: canvastext; overflow-wrap: anywhere; }
+  .has-poster p { position: absolute; inset: auto 0 0; max-height: 100%; box-sizing: border-box; overflow: auto; }
+  .has-poster button { background: none; }
+  .has-poster :is(.cluster, b), .has-poster:not(.ready) .spacer, .failed .spacer, .ready slot { display: none; }
+  .box:not(.connected) iframe, .has-poster:not(.ready) iframe { opacity: 0; pointer-events: none; }
+  @media print {
+    .has-poster slot { display: contents; }
+    .has-poster :is(iframe, button, .spacer) { display: none; }
   }
+`;
 
-  connectedCallback() {
-    this.#begin();
-  }
+function createElement(tag, properties = {}, ...children) {
+  const element = Object.assign(document.createElement(tag), properties);
+  element.append(...children);
+  return element;
+}
 
-  disconnectedCallback() {
-    this.#stop();
-  }
-
-  attributeChangedCallback(name, before, now) {
-    if (!this.#run || before === now || !this.isConnected) return;
-    // Several at once are one change.
-    const run = this.#run;
-    queueMicrotask(() => {
-      if (run !== this.#run || !this.isConnected) return;
-      this.#stop();
-      this.#begin();
-    });
-  }
-
-  #begin() {
-    const ready = {};
-    ready.promise = new Promise((resolve, reject) => Object.assign(ready, { resolve, reject }));
-    ready.promise.catch(() => {});
-    this.#ready = ready;
-    this.#run += 1;
-    window.addEventListener("message", this.#hear);
-    for (const type of PAPER) window.addEventListener(type, this.#print);
-    RaftPlayground.#sight.observe(this);
-    this.#isNew = true;
-    const run = this.#run;
-    this.#start(run).catch((error) => {
-      if (run === this.#run && this.isConnected) this.#fail(error.message);
-    });
-  }
-
-  #stop() {
-    window.removeEventListener("message", this.#hear);
-    for (const type of PAPER) window.removeEventListener(type, this.#print);
-    RaftPlayground.#sight.unobserve(this);
-    this.#isSeen = this.#waits = false;
-    this.#leave();
-    this.#host.disconnect();
-    SYSTEM.removeEventListener("change", this.#follow);
-    this.#heard();
-    this.querySelectorAll(":scope > [data-raft-playground]").forEach((it) => it.remove());
-    this.#frame = undefined;
-    this.#show(true);
-    const gone = new Error("this player is not in the page any more");
-    this.#ready.reject(gone);
-    for (const { reject } of this.#calls.values()) reject(gone);
-    this.#calls.clear();
-  }
-
-  async #start(run) {
-    this.#room();
-    for (const { name } of this.attributes) {
-      if (!ALL.includes(name) && !EVERYWHERE.test(name)) {
-        throw new Error(`there is no attribute "${name}"; there are ${ALL.join(", ")}`);
-      }
-    }
-    this.#own ??= this.querySelector('script[type="text/raft"]')?.textContent;
-    const src = this.getAttribute("src");
-    const link = this.getAttribute("link");
-    const sources = [this.getAttribute("scenario"), src, link, this.#own].filter((it) => it != null).length;
-    if (sources !== 1) throw new Error("one of scenario, src, link and a script of type text/raft has to say what is played");
-    const start = seconds(this.getAttribute("start"), "start") ?? 0;
-    const end = seconds(this.getAttribute("end"), "end");
-    if (end <= start) throw new Error(`end="${this.getAttribute("end")}" is not after the start`);
-    if (this.hasAttribute("loop") && end == null) throw new Error("loop needs an end, such as end=\"3s\"");
-    let text = this.#own;
-    if (src != null) {
-      const answer = await fetch(src);
-      if (!answer.ok) throw new Error(`src="${src}": ${answer.status}`);
-      text = await answer.text();
-      if (run !== this.#run || !this.isConnected) return;
-    }
-    if (text != null && !text.trim()) throw new Error("the scenario is empty");
-
-    const folder = new URL((this.getAttribute("player") ?? HERE).replace(/\/*$/, "/"), document.baseURI);
-    const plays = this.hasAttribute("autoplay") || this.getAttribute("loading") === "click";
-    const query = new URLSearchParams({ autoplay: plays ? "1" : "0" });
-    for (const name of ADDRESS) if (this.hasAttribute(name)) query.set(name, this.getAttribute(name));
-    let fragment = text == null ? "" : `#${new URLSearchParams({ text: text.replace(/^\n/, "") })}`;
-    // As Share copies it: only what it says of the moment counts.
-    if (link != null) fragment = link.replace(/^[^#]*/, "");
-    const frame = document.createElement("iframe");
-    frame.src = new URL(`embed.html?${query}${fragment}`, folder);
-    frame.title = this.getAttribute("title") ?? "Raft playground";
-    frame.loading = this.#asked ? "eager" : (this.getAttribute("loading") ?? "lazy");
-    frame.allow = "fullscreen";
-    frame.dataset.raftPlayground = "";
-    frame.addEventListener("load", () => {
-      this.#theme = undefined;
-      this.#post({ hello: { end: end ?? null, loop: this.hasAttribute("loop") } });
-      const wait = setTimeout(() => this.#fail(`no player answers at ${folder}`), 3_000);
-      this.#heard = () => clearTimeout(wait);
-    });
-    // What stands in the element, such as a picture, stays until the player is there.
-    frame.style.cssText = "display:block;width:100%;height:100%;border:0;position:absolute;inset:0;opacity:0";
-    this.#ready.promise.then(() => {
-      this.#show(false);
-      frame.style.opacity = "";
-    }, () => {});
-    this.#frame = frame;
-    if (this.getAttribute("loading") === "click" && !this.#asked) this.#offer();
-    else this.append(frame);
-  }
-
-  /** Shows what the author put into the element, or the player. */
-  #show(isStill) {
-    for (const it of this.children) if (it !== this.#frame) it.style.display = isStill ? "" : "none";
-    for (const it of [...this.childNodes]) if (it.nodeType === Node.TEXT_NODE) it.remove();
-  }
-
-  /** On paper, the picture stands for the player. */
-  #print = ({ type }) => {
-    if (!this.#frame?.isConnected || this.#frame.style.opacity || !this.querySelector(":scope > :not(iframe, script)")) return;
-    this.#show(type === PAPER[0]);
-    this.#frame.style.display = type === PAPER[0] ? "none" : "block";
+/** Draws a play button inside a ring of five servers. */
+function createPlayIcon() {
+  const draw = (tag, attributes) => {
+    const shape = document.createElementNS("http://www.w3.org/2000/svg", tag);
+    for (const [name, value] of Object.entries(attributes)) shape.setAttribute(name, value);
+    return shape;
   };
+  const servers = [[120, 22], [213, 90], [178, 199], [62, 199], [27, 90]];
+  const icon = draw("svg", { viewBox: "0 0 240 240", "aria-hidden": "true" });
+  icon.append(
+    ...servers.map(([cx, cy]) => draw("circle", { class: "cluster", cx, cy, r: 20 })),
+    draw("circle", { cx: 120, cy: 120, r: 36, fill: "#17191d", stroke: "#fff", "stroke-width": 2 }),
+    draw("path", { d: "M110 103v34l28-17z", fill: "#fff" }),
+  );
+  return icon;
+}
 
-  /** What came of it for the others, when it was started or has stopped. */
-  #turn(event) {
-    const eager = RaftPlayground.#eager;
-    if (event === "play") {
-      eager.add(this);
-      this.#waits = false;
-      // Whoever begins by itself takes nobody's turn.
-      RaftPlayground.#share(this.#isNew && this.hasAttribute("autoplay") ? undefined : this);
-      this.#isNew = false;
-    } else if (event === "ended" && !this.hasAttribute("loop")) {
-      this.#leave();
-    } else if (event === "pause" && !this.#waits && eager.has(this)) {
-      // The reader wants quiet, and not the next one.
-      for (const it of eager) if (it.#isSeen) eager.delete(it);
-    }
-  }
+/** Returns a promise together with the functions that settle it. */
+function deferred() {
+  const result = {};
+  result.promise = new Promise((resolve, reject) => Object.assign(result, { resolve, reject }));
+  // Only callers that await the promise need to see a rejection.
+  result.promise.catch(() => {});
+  return result;
+}
 
-  #leave() {
-    if (RaftPlayground.#eager.delete(this)) RaftPlayground.#share();
-  }
-
-  #heard = () => {};
-  /** Whether its height was decided here. */
-  #isFree = false;
-
-  /** As large as the attributes or the style sheet say; else four wide and three high. */
-  #room() {
-    const look = getComputedStyle(this);
-    if (look.display === "inline") this.style.display = "block";
-    if (look.position === "static") this.style.position = "relative";
-    for (const side of ["width", "height"]) {
-      const size = this.getAttribute(side);
-      if (size) this.style[side] = /^\d+$/.test(size) ? `${size}px` : size;
-    }
-    this.style.maxWidth ||= "100%";
-    // Whether what stands in it decides how high it is.
-    const probe = document.createElement("div");
-    probe.style.height = "9999px";
-    const before = this.offsetHeight;
-    this.append(probe);
-    // Where it is hidden for now, nothing has a height.
-    const isFree = this.getClientRects().length ? this.offsetHeight !== before : look.height === "auto";
-    probe.remove();
-    if (isFree && look.aspectRatio === "auto") {
-      this.style.aspectRatio = "4 / 3";
-      // On a phone, words stand above the picture.
-      this.style.minHeight ||= "480px";
-      this.#isFree = true;
-    }
-  }
-
-  /** Nothing is loaded before the reader wants it. */
-  #offer() {
-    const button = document.createElement("button");
-    button.type = "button";
-    button.dataset.raftPlayground = "";
-    button.textContent = "\u25b6";
-    button.ariaLabel = `Play: ${this.#frame.title}`;
-    button.style.cssText = "position:absolute;inset:0;margin:auto;width:64px;height:64px;border-radius:50%;border:2px solid;font-size:24px;cursor:pointer";
-    button.addEventListener("click", () => this.#load());
-    this.append(button);
-  }
-
-  /** Makes a frame that waits load now. */
-  #load() {
-    this.#asked = true;
-    if (!this.#frame) return;
-    this.#frame.loading = "eager";
-    if (!this.#frame.isConnected) this.append(this.#frame);
-    this.querySelector(":scope > button[data-raft-playground]")?.remove();
-  }
-
-  #fail(message) {
-    console.error(`<raft-playground>: ${message}`);
-    this.#frame?.remove();
-    this.#frame = undefined;
-    this.#ready.reject(new Error(message));
-    if (this.#isFree) this.style.aspectRatio = this.style.minHeight = "";
-    const said = document.createElement("p");
-    said.textContent = `Raft playground: ${message}`;
-    said.dataset.raftPlayground = "";
-    said.setAttribute("role", "alert");
-    // Below a picture, or on it where there is no room below.
-    if (!this.#isFree) said.style.cssText = "position:absolute;inset:auto 0 0;margin:0;padding:8px;background:canvas;color:canvastext";
-    this.append(said);
-    this.dispatchEvent(new CustomEvent("error", { detail: { message } }));
-  }
-
-  #post(message) {
-    this.#frame?.contentWindow?.postMessage({ raftworks: VERSION, ...message }, "*");
-  }
-
-  #hear = ({ source, data }) => {
-    if (!this.#frame || source !== this.#frame.contentWindow || data?.raftworks !== VERSION) return;
-    this.#heard();
-    if (data.state) this.#state = data.state;
-    if (data.event === "ready") {
-      this.#ready.resolve();
-      if (["auto", null].includes(this.getAttribute("theme"))) {
-        this.#follow();
-        for (const it of [document.documentElement, document.body]) this.#host.observe(it, { attributes: true });
-        SYSTEM.addEventListener("change", this.#follow);
-      }
-    }
-    if (!this.hasAttribute("together")) this.#turn(data.event);
-    if (data.event === "error") return this.#fail(data.detail.message);
-    if (data.event) this.dispatchEvent(new CustomEvent(data.event, { detail: data.detail }));
-    if (data.answer != null) {
-      const { resolve, reject } = this.#calls.get(data.answer) ?? {};
-      this.#calls.delete(data.answer);
-      if (data.error) reject?.(new Error(data.error));
-      else resolve?.(data.value);
-    }
-  };
-
-  /** Keeps the player as light or dark as the page, also while colours fade. */
-  #follow = () => {
-    const tell = () => {
-      const theme = isDark(this) ? "dark" : "light";
-      if (theme !== this.#theme) this.#post({ theme });
-      this.#theme = theme;
-    };
-    tell();
-    setTimeout(tell, 500);
-  };
-
-  async #call(name, argument) {
-    if (!this.isConnected) throw new Error("this player is not in the page");
-    // An attribute that was just changed comes first.
-    await undefined;
-    this.#load();
-    await this.#ready.promise;
-    const call = this.#next++;
-    const answer = new Promise((resolve, reject) => this.#calls.set(call, { resolve, reject }));
-    this.#post({ call, name, argument });
-    return answer;
-  }
-
-  async #number(name, call, value, isRight, expected) {
-    if (!isRight(value)) throw new TypeError(`${name}: expected ${expected}, not ${JSON.stringify(value)}`);
-    return this.#call(call, value);
-  }
-
-  play() { return this.#call("play"); }
-  pause() { return this.#call("pause"); }
-  step(events = 1) { return this.#number("step", "step", events, Number.isInteger, "a whole number of events"); }
-  seek(time) { return this.#number("seek", "seek", time, (it) => it >= 0 && Number.isFinite(it), "seconds from 0 on"); }
-  act(line) { return this.#call("act", line); }
-  state() { return this.#call("state"); }
-  digest() { return this.#call("digest"); }
-  toLink() { return this.#call("link"); }
-
-  get currentTime() { return this.#state.time ?? 0; }
-  set currentTime(time) { this.seek(time).catch(console.error); }
-  get duration() { return this.#state.duration ?? NaN; }
-  get paused() { return this.#state.paused ?? true; }
-  get playbackRate() { return this.#state.speed ?? 0; }
-  set playbackRate(speed) {
-    this.#number("playbackRate", "speed", speed, (it) => it > 0 && Number.isFinite(it), "a number above 0").catch(console.error);
+/** Resolves a URL against the page. Returns null unless the result is http(s). */
+function httpUrl(text) {
+  try {
+    const url = new URL(text, document.baseURI);
+    return ["http:", "https:"].includes(url.protocol) ? url : null;
+  } catch {
+    return null;
   }
 }
 
-// Two versions on a page: the first one serves all.
-if (!customElements.get("raft-playground")) customElements.define("raft-playground", RaftPlayground);
+/** Returns the URL of the embed.html next to this script, if the script has a URL. */
+function defaultPlayerUrl() {
+  return SCRIPT_URL && httpUrl(SCRIPT_URL) ? new URL("embed.html", SCRIPT_URL) : null;
+}
+
+/** Downloads embed.html from the folder in the `player` attribute. */
+async function fetchPlayer(folder) {
+  const base = folder && httpUrl(folder.replace(/\/?$/, "/"));
+  if (folder && !base) throw new Error(`player="${folder}" is not an http or https URL.`);
+  const url = base ? new URL("embed.html", base) : defaultPlayerUrl();
+  if (!url) throw new Error(`The player was not found. ${SETUP_HELP}`);
+  const response = await fetch(url).catch(() => {
+    throw new Error(
+      `Could not load the player from ${url}. Check the connection. A player on another origin needs CORS headers, and the page's Content Security Policy must allow it.`,
+    );
+  });
+  const html = response.ok ? await response.text() : "";
+  // Servers for single-page apps answer every path with the app itself.
+  if (!html.includes('data-mode="embed"')) throw new Error(`The player was not found at ${url}. ${SETUP_HELP}`);
+  // The origin is taken from the response, because the request may have been redirected.
+  const finalUrl = new URL(response.url);
+  const isLocal = finalUrl.origin === location.origin;
+  return { url: finalUrl, html, isLocal, isTrusted: isLocal || url.href === defaultPlayerUrl()?.href };
+}
+
+/** Downloads the scenario in the `src` attribute. */
+async function fetchScenario(src, player) {
+  // Otherwise, anyone who can write the element could send the site's private pages elsewhere.
+  if (!player.isTrusted) throw new Error("src cannot be used with a player attribute on another origin. Use text instead.");
+  const url = httpUrl(src);
+  if (!url) throw new Error(`src="${src}" is not an http or https URL.`);
+  const response = await fetch(url).catch(() => null);
+  if (!response?.ok) throw new Error(`Could not load the scenario from ${url}${response ? ` (HTTP ${response.status})` : ""}.`);
+  return response.text();
+}
+
+/** Creates the player's frame. The query holds the settings, and the fragment the scenario. */
+function createFrame(player, query, fragment) {
+  const frame = createElement("iframe");
+  if (player.isLocal) {
+    frame.src = Object.assign(new URL(player.url), { search: query, hash: fragment });
+    return frame;
+  }
+  // CDNs serve HTML as text/plain, so the document is passed in srcdoc instead of by URL.
+  const page = new DOMParser().parseFromString(player.html, "text/html");
+  for (const policy of page.querySelectorAll('meta[http-equiv="Content-Security-Policy"]')) {
+    policy.content = policy.content.replace("base-uri 'none'", "base-uri 'self'").replaceAll("'self'", player.url.origin);
+  }
+  page.head.prepend(Object.assign(page.createElement("base"), { href: player.url }));
+  Object.assign(page.documentElement.dataset, { query, fragment });
+  frame.setAttribute("sandbox", "allow-scripts allow-popups allow-popups-to-escape-sandbox");
+  frame.srcdoc = `<!doctype html>${page.documentElement.outerHTML}`;
+  return frame;
+}
+
+const darkPreference = () => matchMedia("(prefers-color-scheme: dark)");
+
+/** Returns "light" or "dark", judging by the first opaque background behind the element. */
+function pageTheme(element) {
+  // A canvas converts any CSS color syntax to RGB.
+  const context = createElement("canvas", { width: 1, height: 1 }).getContext("2d", { willReadFrequently: true });
+  for (let node = element; node; node = node.parentElement ?? node.getRootNode().host) {
+    context.clearRect(0, 0, 1, 1);
+    context.fillStyle = getComputedStyle(node).backgroundColor;
+    context.fillRect(0, 0, 1, 1);
+    const [red, green, blue, alpha] = context.getImageData(0, 0, 1, 1).data;
+    if (alpha > 127) return 0.3 * red + 0.6 * green + 0.1 * blue < 110 ? "dark" : "light";
+  }
+  const scheme = getComputedStyle(document.documentElement).colorScheme;
+  return scheme.includes("dark") && (!scheme.includes("light") || darkPreference().matches) ? "dark" : "light";
+}
+
+/** Calls an observer's `disconnect` when the signal aborts. Returns the observer. */
+function until(signal, observer) {
+  signal.addEventListener("abort", () => observer.disconnect());
+  return observer;
+}
+
+/** One run of the player in one frame. Changing the scenario starts a new session. */
+class Session {
+  /** Resolves when the player should start loading. */
+  wanted = deferred();
+  /** Resolves when the player accepts calls. */
+  ready = deferred();
+  /** The playback state that the player last reported. */
+  state = {};
+  frame = null;
+  title = "";
+  isLoading = false;
+  /** Whether the element is close enough to the viewport for lazy loading. */
+  isNear = false;
+  isVisible = false;
+  /** Whether the session is paused only because another one is playing. */
+  isSuspended = false;
+  hasPlayed = false;
+
+  #controller = new AbortController();
+  #calls = new Map();
+  #nextCall = 0;
+
+  /** Aborts when the session ends. */
+  get signal() {
+    return this.#controller.signal;
+  }
+
+  post(message) {
+    // A sandboxed frame has an opaque origin, which only "*" matches.
+    this.frame?.contentWindow?.postMessage({ raftworks: PROTOCOL, ...message }, "*");
+  }
+
+  async call(name, argument) {
+    this.wanted.resolve();
+    await this.ready.promise;
+    if (this.signal.aborted) throw this.signal.reason;
+    const call = this.#nextCall++;
+    const result = deferred();
+    this.post({ call, name, argument });
+    this.#calls.set(call, result);
+    return result.promise;
+  }
+
+  settle({ answer, value, error }) {
+    const result = this.#calls.get(answer);
+    this.#calls.delete(answer);
+    if (error) result?.reject(new Error(error));
+    else result?.resolve(value);
+  }
+
+  /** Removes the frame and rejects all pending calls. */
+  close(reason) {
+    this.#controller.abort(reason);
+    this.frame?.remove();
+    this.state = {};
+    for (const pending of [this.wanted, this.ready, ...this.#calls.values()]) pending.reject(reason);
+    scheduler.remove(this);
+  }
+}
+
+/** Lets one visible player run at a time: the one started last, or else the first. */
+const scheduler = {
+  /** Sessions that are playing or suspended. */
+  sessions: new Set(),
+  active: null,
+
+  update(preferred) {
+    const visible = [...this.sessions].filter((session) => session.isVisible);
+    this.active = [preferred, this.active].find((session) => visible.includes(session)) ?? visible[0];
+    for (const session of visible) {
+      const suspend = session !== this.active;
+      if (suspend !== session.isSuspended) session.call(suspend ? "pause" : "resume").catch(() => {});
+      session.isSuspended = suspend;
+    }
+  },
+
+  played(session, byAutoplay) {
+    this.sessions.add(session);
+    session.isSuspended = false;
+    // Autoplay never interrupts another player.
+    this.update(byAutoplay ? null : session);
+  },
+
+  paused(session) {
+    if (session.isSuspended || !this.sessions.has(session)) return;
+    if (session.state.ended) return this.remove(session);
+    // Pausing one player must not start the next.
+    for (const other of this.sessions) {
+      if (other === session || other.isVisible) this.sessions.delete(other);
+    }
+  },
+
+  remove(session) {
+    if (this.sessions.delete(session)) this.update();
+  },
+};
+
+// HTMLElement does not exist during server-side rendering.
+export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) {
+  static observedAttributes = ATTRIBUTES;
+
+  #box = createElement("div", { className: "box" });
+  #spacer = createElement("div", { className: "spacer" });
+  #button = createElement("button", { type: "button", hidden: true }, createPlayIcon(), createElement("b"));
+  #alert = createElement("p", { hidden: true });
+  /** The rule that applies the width and height attributes. The page's own CSS overrides it. */
+  #size;
+  #children = new MutationObserver(() => this.#scheduleUpdate());
+  #inlineText = "";
+  #warnings = new Set();
+  #session = null;
+  /** The settings with which the current session was started, as JSON. */
+  #sessionKey = "";
+
+  constructor() {
+    super();
+    // Unlike <style>, a constructed style sheet needs no 'unsafe-inline' in the page's policy.
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync(`:host {} ${STYLES}`);
+    this.#size = sheet.cssRules[0].style;
+    this.#alert.setAttribute("role", "alert");
+    this.#button.addEventListener("click", () => this.#session?.wanted.resolve());
+    this.#box.append(createElement("slot"), this.#spacer, this.#button, this.#alert);
+    const root = this.attachShadow({ mode: "open" });
+    root.adoptedStyleSheets = [sheet];
+    root.append(this.#box);
+  }
+
+  connectedCallback() {
+    // Properties that were set before the element was defined hide its accessors.
+    for (const name of [...STRING_ATTRIBUTES, ...BOOLEAN_ATTRIBUTES, "currentTime", "playbackRate"]) {
+      if (!Object.hasOwn(this, name)) continue;
+      const value = this[name];
+      delete this[name];
+      this[name] = value;
+    }
+    this.#readInlineText();
+    this.#children.observe(this, { childList: true, characterData: true, subtree: true });
+    this.#scheduleUpdate();
+  }
+
+  disconnectedCallback() {
+    this.#children.disconnect();
+    this.#session?.close(new DOMException("The player was removed from the page.", "AbortError"));
+    this.#session = null;
+  }
+
+  attributeChangedCallback() {
+    this.#scheduleUpdate();
+  }
+
+  play() {
+    return this.#call("play");
+  }
+
+  pause() {
+    // A suspended player is already paused, but would resume later.
+    if (this.#session?.isSuspended) scheduler.remove(this.#session);
+    return this.#call("pause");
+  }
+
+  async step(events = 1) {
+    if (!Number.isInteger(events)) throw new TypeError(`step() expects an integer, not ${events}.`);
+    return this.#call("step", events);
+  }
+
+  async seek(seconds) {
+    if (!Number.isFinite(seconds)) throw new TypeError(`seek() expects a number of seconds, not ${seconds}.`);
+    return this.#call("seek", seconds);
+  }
+
+  act(action) {
+    return this.#call("act", action);
+  }
+
+  state() {
+    return this.#call("state");
+  }
+
+  digest() {
+    return this.#call("digest");
+  }
+
+  toLink() {
+    return this.#call("link");
+  }
+
+  get currentTime() {
+    return this.#session?.state.time ?? 0;
+  }
+
+  set currentTime(seconds) {
+    if (!Number.isFinite(seconds)) throw new TypeError(`currentTime must be a number of seconds, not ${seconds}.`);
+    this.#setState("time", "seek", seconds);
+  }
+
+  get playbackRate() {
+    return this.#session?.state.speed ?? NaN;
+  }
+
+  set playbackRate(rate) {
+    if (!Number.isFinite(rate) || rate <= 0) throw new TypeError(`playbackRate must be a positive number, not ${rate}.`);
+    this.#setState("speed", "speed", rate);
+  }
+
+  get duration() {
+    return this.#session?.state.duration ?? NaN;
+  }
+
+  get paused() {
+    return this.#session?.state.paused ?? true;
+  }
+
+  get ended() {
+    return this.#session?.state.ended ?? false;
+  }
+
+  /** Sets a property at once, as a video does, and then tells the player. */
+  #setState(property, call, value) {
+    if (this.#session) this.#session.state[property] = value;
+    this.#call(call, value).catch((error) => error.name === "AbortError" || console.error(error));
+  }
+
+  async #call(name, argument) {
+    // Waits for the rest of the caller's task, which may change attributes or insert the element.
+    await null;
+    this.#update();
+    if (!this.#session) throw new Error("The player is not in the page.");
+    return this.#session.call(name, argument);
+  }
+
+  #warn(message) {
+    if (!this.#warnings.has(message)) console.warn(`<raft-playground>: ${message}`);
+    this.#warnings.add(message);
+  }
+
+  /** Returns the value of an enumerated attribute, or "" if it is missing or invalid. */
+  #keyword(name) {
+    const value = this.getAttribute(name)?.toLowerCase() ?? "";
+    const keyword = name === "lang" ? value.split("-")[0] : value;
+    if (!keyword || KEYWORDS[name].includes(keyword)) return keyword;
+    this.#warn(`Ignoring ${name}="${value}". Valid values are ${KEYWORDS[name].join(", ")}.`);
+    return "";
+  }
+
+  #readInlineText() {
+    // The text is remembered because client-side routers, such as MkDocs Material's, replace scripts.
+    this.#inlineText = this.querySelector('script[type="text/raft"]')?.textContent ?? this.#inlineText;
+  }
+
+  /** Returns the settings that cannot change without restarting the run. */
+  #settings() {
+    const { player, scenario, src, link, seed, start, end, speed, views } = this;
+    const text = SOURCE_ATTRIBUTES.some((name) => this[name]) ? this.text : this.#inlineText.replace(/^\n/, "");
+    const [controls, lang] = [this.#keyword("controls"), this.#keyword("lang")];
+    const query = { scenario, seed, start, end, speed, views, controls, lang, loop: this.loop ? "1" : "" };
+    return { player, src, text, link, query };
+  }
+
+  #scheduleUpdate() {
+    queueMicrotask(() => this.#update());
+  }
+
+  /** Applies the current attributes and children. Does nothing if they have not changed. */
+  #update() {
+    if (!this.isConnected) return;
+    for (const name of this.getAttributeNames()) {
+      if (!ATTRIBUTES.includes(name) && !GLOBAL_ATTRIBUTE.test(name)) this.#warn(`Ignoring the unknown attribute "${name}".`);
+    }
+    for (const side of ["width", "height"]) {
+      this.#size.removeProperty(side);
+      this.#size.setProperty(side, /^[\d.]+$/.test(this[side]) ? `${this[side]}px` : this[side]);
+    }
+    this.#box.classList.toggle("has-poster", this.querySelector(":scope > :not(script)") !== null);
+    this.#readInlineText();
+    const settings = this.#settings();
+    const key = JSON.stringify(settings);
+    if (!this.#session || key !== this.#sessionKey) {
+      this.#sessionKey = key;
+      this.#startSession(settings);
+    }
+    if (this.together) scheduler.remove(this.#session);
+    this.#updateLoading();
+    this.#updateTitle(settings);
+    this.#updateTheme();
+  }
+
+  #updateLoading() {
+    const loading = this.#keyword("loading") || "lazy";
+    if (loading === "eager" || (loading === "lazy" && this.#session.isNear)) this.#session.wanted.resolve();
+    this.#button.hidden = loading !== "click" || this.#session.isLoading;
+  }
+
+  #updateTitle({ text, query }) {
+    const name = query.scenario.replaceAll("-", " ").replace(/^./, (letter) => letter.toUpperCase());
+    const title = this.title || /^[ \t]*title[ \t]+"(.*?)"/m.exec(text)?.[1] || name || "Raft playground";
+    const isGerman = (query.lang || navigator.language).startsWith("de");
+    this.#button.lastChild.textContent = title;
+    this.#button.setAttribute("aria-label", `${isGerman ? "Abspielen" : "Play"}: ${title}`);
+    this.#session.title = title;
+    if (this.#session.frame) this.#session.frame.title = title;
+  }
+
+  /** Sends the theme to the player, which is transparent unless its theme differs from the page's. */
+  #updateTheme() {
+    const chosen = this.#keyword("theme");
+    const session = this.#session;
+    if (!session?.frame) return;
+    const page = pageTheme(this);
+    const theme = chosen === "light" || chosen === "dark" ? chosen : page;
+    // Browsers paint an opaque background behind a frame whose color scheme differs from its own.
+    session.frame.style.colorScheme = theme;
+    session.post({ appearance: { theme, transparent: theme === page } });
+  }
+
+  #startSession(settings) {
+    this.#session?.close(new DOMException("The player was restarted with new settings.", "AbortError"));
+    const session = (this.#session = new Session());
+    this.#box.classList.remove("connected", "ready", "failed");
+    this.#alert.hidden = true;
+
+    const near = new IntersectionObserver(
+      (entries) => {
+        session.isNear = entries.at(-1).isIntersecting;
+        this.#updateLoading();
+      },
+      { rootMargin: "600px" },
+    );
+    const visible = new IntersectionObserver((entries) => {
+      session.isVisible = entries.at(-1).isIntersecting;
+      scheduler.update();
+    });
+    for (const observer of [near, visible]) until(session.signal, observer).observe(this);
+
+    this.#load(session, settings).catch((error) => this.#fail(session, error.message));
+  }
+
+  async #load(session, settings) {
+    await session.wanted.promise;
+    session.isLoading = true;
+    const hadFocus = this.#button.matches(":focus");
+    this.#button.hidden = true;
+
+    const { src, link, query } = settings;
+    if ([query.scenario, src, settings.text, link].filter(Boolean).length !== 1) {
+      throw new Error("Set exactly one of the attributes scenario, src, text and link.");
+    }
+    const player = await fetchPlayer(settings.player);
+    const text = src ? await fetchScenario(src, player) : settings.text;
+    if (session.signal.aborted) return;
+    if (!query.scenario && !link && !text.trim()) throw new Error("The scenario is empty.");
+
+    const search = new URLSearchParams(Object.entries(query).filter(([, value]) => value));
+    search.set("autoplay", this.autoplay || this.#keyword("loading") === "click" ? "1" : "0");
+    const fragment = text ? new URLSearchParams({ text }).toString() : link.replace(/^[^#]*#?/, "");
+    session.frame = createFrame(player, search.toString(), fragment);
+    session.frame.title = session.title;
+    this.#connect(session, player.url);
+    this.#box.append(session.frame);
+    if (hadFocus) session.frame.focus();
+  }
+
+  /** Listens to the frame, and follows the page's theme, until the session ends. */
+  #connect(session, url) {
+    const { frame, signal } = session;
+    let timeout;
+    const onLoad = () => {
+      const message = `The player at ${url} did not start. If this page has a Content Security Policy, serve the player from your own origin.`;
+      clearTimeout(timeout);
+      timeout = setTimeout(() => this.#fail(session, message), HANDSHAKE_TIMEOUT_MS);
+      this.#updateTheme();
+      session.post({ hello: true });
+    };
+    const onMessage = ({ source, data }) => {
+      if (source !== frame.contentWindow || data?.raftworks !== PROTOCOL) return;
+      clearTimeout(timeout);
+      this.#receive(session, data);
+    };
+    const onThemeChange = () => {
+      this.#updateTheme();
+      setTimeout(() => this.#updateTheme(), THEME_TRANSITION_MS);
+    };
+    frame.addEventListener("load", onLoad, { signal });
+    addEventListener("message", onMessage, { signal });
+    darkPreference().addEventListener("change", onThemeChange, { signal });
+    const themeSwitches = until(signal, new MutationObserver(onThemeChange));
+    for (const node of [document.documentElement, document.body]) themeSwitches.observe(node, { attributes: true });
+  }
+
+  #receive(session, data) {
+    this.#box.classList.add("connected");
+    if (data.failure) return this.#fail(session, String(data.failure));
+    if (data.state) session.state = { ...data.state };
+    if (data.height > 0) this.#spacer.style.minHeight = this.#spacer.style.maxHeight = `${Math.min(data.height, MAX_HEIGHT_PX)}px`;
+    if ("answer" in data) session.settle(data);
+    if (!PLAYER_EVENTS.includes(data.event)) return;
+    if (data.event === "ready") {
+      this.#box.classList.add("ready");
+      session.ready.resolve();
+    } else if (data.event === "play") {
+      if (!this.together) scheduler.played(session, this.autoplay && !session.hasPlayed);
+      session.hasPlayed = true;
+    } else if (data.event === "pause") {
+      scheduler.paused(session);
+    }
+    this.dispatchEvent(new CustomEvent(data.event, { detail: data.detail }));
+  }
+
+  #fail(session, message) {
+    if (session.signal.aborted) return;
+    session.close(new Error(message));
+    console.error(`<raft-playground>: ${message}`);
+    this.#box.classList.remove("ready");
+    this.#box.classList.add("failed");
+    this.#alert.textContent = `Raft playground: ${message}`;
+    this.#alert.hidden = false;
+    this.dispatchEvent(new CustomEvent("error", { detail: { message } }));
+  }
+}
+
+for (const name of STRING_ATTRIBUTES) {
+  Object.defineProperty(RaftPlaygroundElement.prototype, name, {
+    configurable: true,
+    get() {
+      return this.getAttribute(name) ?? "";
+    },
+    set(value) {
+      // React sets `controls` to true for <raft-playground controls />.
+      if (value == null || value === false) this.removeAttribute(name);
+      else this.setAttribute(name, value === true ? "" : value);
+    },
+  });
+}
+
+for (const name of BOOLEAN_ATTRIBUTES) {
+  Object.defineProperty(RaftPlaygroundElement.prototype, name, {
+    configurable: true,
+    get() {
+      return this.hasAttribute(name);
+    },
+    set(value) {
+      this.toggleAttribute(name, Boolean(value));
+    },
+  });
+}
+
+// If a page loads two copies of this script, the first one wins.
+if (globalThis.customElements && !customElements.get("raft-playground")) {
+  customElements.define("raft-playground", RaftPlaygroundElement);
+}

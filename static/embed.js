@@ -1,90 +1,168 @@
-// The player's side of <raft-playground>: does what the page around it asks for, and tells
-// what happens. Whoever embeds the frame without the element hears nothing from it.
+// The frame's end of the <raft-playground> protocol (see embed/raft-playground.js). It runs the
+// element's calls, and reports state, events and the height that the player needs. Nothing is
+// sent before the element's `hello`, so a plain <iframe> posts no messages.
 (() => {
   "use strict";
-  const VERSION = 1;
-  const CALLS = ["play", "pause", "step", "seek", "speed", "act", "state", "digest", "link"];
-  let plan;
-  let refused;
-  let last = { caption: null, violations: 0 };
+  const PROTOCOL = 1;
+  const root = document.documentElement;
+  let isConnected = false;
+  let failure = null;
 
-  const tell = (message) => parent.postMessage({ raftworks: VERSION, ...message }, "*");
-  const happened = (event, detail) => tell({ event, detail });
-  const seek = (time) => raftworks.seekTime(Math.round(Math.min(time, plan.end ?? Infinity) * 1e6));
+  const post = (message) => parent.postMessage({ raftworks: PROTOCOL, ...message }, "*");
+  const emit = (event, detail) => post({ event, detail });
 
-  // From the start, as the author wrote it: what a reader did is gone.
-  const again = () => {
-    raftworks.open(plan.first);
-    raftworks.play();
-  };
+  const CALLS = new Map(Object.entries({
+    // Like the play button, this continues past a pending invitation.
+    play: () => void (raftworks.state().playing || raftworks.toggle()),
+    resume: () => raftworks.play(),
+    pause: () => raftworks.pause(),
+    step: (events) => raftworks.step(events),
+    seek: (seconds) => raftworks.seekTime(Math.max(0, Math.round(seconds * 1e6))),
+    speed: (rate) => raftworks.speed(rate),
+    state: () => raftworks.state(),
+    digest: () => raftworks.digest(),
+    link: () => raftworks.link(),
+    act: (action) => {
+      const error = raftworks.act(action);
+      if (error) throw new Error(error.message);
+    },
+  }));
 
-  // What is new since the last look. Nothing is asked for while the player rests.
-  const look = () => {
-    const now = raftworks.state();
-    const leader = now.servers.filter((it) => it.up && it.role === "leader").at(-1)?.id ?? null;
-    const committed = Math.max(...now.servers.map((it) => it.commit_index ?? 0));
-    const time = now.time_us / 1e6;
-    const next = { time, paused: !now.playing, leader, committed, caption: now.caption, violations: now.violations.length };
-    tell({ state: { time, paused: next.paused, speed: now.speed, duration: plan.end ?? undefined } });
-    const before = last;
-    last = next;
-    const differs = (name) => next[name] !== before[name];
-    if (differs("paused")) happened(next.paused ? "pause" : "play");
-    if (differs("time")) happened("timeupdate", { time });
-    if (differs("leader")) happened("leaderchange", { leader });
-    if (differs("committed")) happened("commit", { index: committed });
-    if (differs("caption")) happened("caption", { text: now.caption });
-    if (next.violations > before.violations) happened("violation", now.violations.at(-1));
-    if (!now.playing || plan.end == null || time < plan.end) return;
-    if (before.time >= plan.end) return again();
-    happened("ended");
-    if (plan.loop) return again();
-    raftworks.pause();
-    seek(plan.end);
-  };
-
-  const begin = () => {
-    const from = raftworks.state().time_us / 1e6;
-    if (plan.end != null && plan.end <= from) {
-      return happened("error", { message: `the end, ${plan.end}s, is not after the start, ${from}s` });
-    }
-    plan.first = raftworks.link();
-    happened("ready");
-    look();
-    addEventListener("raftworks:change", look);
-  };
-
-  const fail = (message) => {
-    refused = message;
-    if (plan) happened("error", { message });
-  };
-  addEventListener("raftworks:refused", () => fail(document.querySelector("[role=alert]").textContent));
-  // A file that does not come, or must not run here, is told by the page around it, too.
-  addEventListener("unhandledrejection", () => window.raftworks || fail(document.getElementById("boot")?.textContent));
-  addEventListener("error", ({ target }) => target.src && fail(`there is no ${target.src}`), true);
-
-  // What the first picture does not need has a sheet of its own.
-  if (/[?&#]views=|application/.test(location.search + location.hash)) {
-    document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "panels.css" }));
+  /** Returns the values that the element's properties and events are derived from. */
+  function snapshot() {
+    const state = raftworks.state();
+    const leaders = state.servers.filter((server) => server.up && server.role === "leader");
+    return {
+      time: state.time_us / 1e6,
+      duration: state.end_us === null ? Infinity : state.end_us / 1e6,
+      paused: !state.playing,
+      ended: state.ended,
+      speed: state.speed,
+      leader: leaders.sort((a, b) => b.term - a.term)[0]?.id ?? null,
+      commitIndex: Math.max(...state.servers.map((server) => server.commit_index)),
+      caption: state.caption,
+      violations: state.violations,
+    };
   }
 
-  addEventListener("message", ({ source, data }) => {
-    if (source !== parent || parent === window || data?.raftworks !== VERSION) return;
-    if (data.theme) document.documentElement.dataset.theme = data.theme;
-    if (data.hello && !plan) {
-      plan = data.hello;
-      tell({});
-      if (refused) happened("error", { message: refused });
-      else if (window.raftworks) begin();
-      else addEventListener("raftworks:ready", begin, { once: true });
-    }
-    if (data.call == null || !CALLS.includes(data.name)) return;
+  let previous;
+
+  /** Sends the current state, followed by an event for each change since the last report. */
+  function report() {
+    const [before, now] = [previous, snapshot()];
+    previous = now;
+    post({ state: now });
+    if (before.paused && !now.paused) emit("play");
+    if (before.time !== now.time) emit("timeupdate", { time: now.time });
+    if (before.leader !== now.leader) emit("leaderchange", { leader: now.leader });
+    if (before.commitIndex < now.commitIndex) emit("commit", { index: now.commitIndex });
+    if (before.caption !== now.caption) emit("caption", { text: now.caption });
+    for (const violation of now.violations.slice(before.violations.length)) emit("violation", violation);
+    if (!before.paused && now.paused) emit("pause");
+    if (!before.ended && now.ended) emit("ended");
+  }
+
+  /** Returns the height in which nothing is cut off or squeezed, whatever the frame's height is. */
+  function neededHeight() {
+    const player = document.querySelector(".embed");
+    const words = player.querySelector(".words");
+    if (!words) return 0;
+    const style = getComputedStyle(player);
+    const pixels = (value) => parseFloat(value) || 0;
+    const wordsTop = words.getBoundingClientRect().top - words.scrollTop;
+    const wordsHeight = Math.max(0, ...[...words.children].map((child) => child.getBoundingClientRect().bottom - wordsTop));
+
+    // embed.css gives each view its preferred height as flex-basis. The logs are as high as their table.
+    const views = [...player.querySelectorAll(":scope > .picture, .views > *")];
+    const heightOf = (view) => {
+      const limit = pixels(style.getPropertyValue("--max-logs-height"));
+      const table = view.querySelector(".log-scroll > table");
+      return table ? Math.min(table.offsetHeight, limit) : pixels(getComputedStyle(view).flexBasis);
+    };
+    const gap = pixels(style.getPropertyValue("--gap"));
+    const viewsHeight = views.reduce((sum, view) => sum + heightOf(view) + gap, -gap);
+
+    const isStacked = pixels(style.rowGap) > 0;
+    const content = isStacked
+      ? Math.max(wordsHeight, pixels(getComputedStyle(words).minHeight)) + viewsHeight + 2 * gap
+      : Math.max(wordsHeight, viewsHeight);
+    return Math.ceil(content + pixels(style.paddingTop) + pixels(style.getPropertyValue("--foot")));
+  }
+
+  let reported = { width: 0, height: 0 };
+
+  /** Reports the needed height. At a given width it only grows, so that the page does not jump. */
+  function reportHeight() {
+    if (innerWidth === 0 || !document.querySelector(".embed")) return;
+    const height = neededHeight();
+    if (innerWidth === reported.width && height <= reported.height) return;
+    reported = { width: innerWidth, height };
+    post({ height });
+  }
+
+  /** Tells the style sheet how many rows the diagrams have. */
+  function countLanes() {
+    const { servers, clients } = raftworks.state();
+    root.style.setProperty("--servers", servers.length);
+    root.style.setProperty("--clients", clients.length);
+  }
+
+  function start() {
+    previous = { ...snapshot(), paused: true, caption: null };
+    post({ state: previous });
+    reportHeight();
+    emit("ready");
+    report();
+    addEventListener("raftworks:change", report);
+    addEventListener("resize", reportHeight);
+    // The picture changes with every frame, but only these parts affect the height.
+    const content = new MutationObserver((changes) => {
+      const matters = ({ target }) => !(target.parentElement ?? target).closest(".picture, .time, .transport");
+      if (changes.some(matters)) reportHeight();
+    });
+    content.observe(document.getElementById("app"), { childList: true, characterData: true, subtree: true });
+  }
+
+  function fail(message) {
+    failure ??= message;
+    if (isConnected) post({ failure });
+  }
+
+  function connect() {
+    isConnected = true;
+    post({ failure });
+    if (failure) return;
+    if (window.raftworks) start();
+    else addEventListener("raftworks:ready", start, { once: true });
+  }
+
+  function setAppearance({ theme, transparent }) {
+    const isNewTheme = root.dataset.theme !== theme;
+    root.dataset.theme = theme;
+    root.classList.toggle("transparent", transparent);
+    // Canvases pick up the colors when they are next drawn, and pause() requests a redraw.
+    if (isNewTheme && window.raftworks && !raftworks.state().playing) raftworks.pause();
+  }
+
+  function answer({ call, name, argument }) {
     try {
-      const value = data.name === "seek" ? seek(data.argument) : raftworks[data.name](data.argument);
-      tell({ answer: data.call, value });
-      if (plan) look();
+      const value = CALLS.get(name)(argument);
+      // The state goes first, so that the element is up to date when the promise resolves.
+      report();
+      post({ answer: call, value });
     } catch (error) {
-      tell({ answer: data.call, error: String(error.message ?? error) });
+      post({ answer: call, error: String(error.message ?? error) });
     }
+  }
+
+  addEventListener("raftworks:ready", countLanes, { once: true });
+  addEventListener("raftworks:refused", () => fail(document.querySelector("[role=alert]").textContent));
+  addEventListener("unhandledrejection", ({ reason }) => window.raftworks || fail(`The player could not be loaded: ${reason?.message}`));
+  addEventListener("error", ({ target }) => target.src && fail(`The player could not load ${target.src}.`), true);
+  addEventListener("message", ({ source, data }) => {
+    if (source !== parent || parent === window || data?.raftworks !== PROTOCOL) return;
+    if (data.appearance) setAppearance(data.appearance);
+    if (data.hello && !isConnected) connect();
+    if (CALLS.has(data.name)) answer(data);
   });
 })();

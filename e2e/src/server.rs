@@ -9,14 +9,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
+use crate::hosts::{Files, Host};
+
 /// The folder in which the page is served a second time, to prove that its
 /// paths are relative.
 pub(crate) const SUB_FOLDER: &str = "/some/folder/";
 
-/// And here, as a host that keeps its pages apart from all others.
-const ISOLATED: &str = "isolated/";
-const APART: &str =
-    "Cross-Origin-Embedder-Policy: require-corp\r\nCross-Origin-Resource-Policy: cross-origin\r\n";
+/// A scenario file that the site serves for tests of the `src` attribute.
+const SCENARIO: (&str, &str) = ("element-test.raft", "servers 6\n");
 
 const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; \
      style-src 'self'; img-src 'self' data:; font-src 'self'; connect-src 'self'; \
@@ -63,15 +63,16 @@ impl Server {
         let address = listener.local_addr().map_err(|error| error.to_string())?;
         let stopped = Arc::new(AtomicBool::new(false));
         let thread = {
-            let (stopped, folder) = (Arc::clone(&stopped), folder.to_owned());
+            let stopped = Arc::clone(&stopped);
+            let files = Arc::new(Files::new(folder, address.port()));
             std::thread::spawn(move || {
                 for stream in listener.incoming().map_while(Result::ok) {
                     if stopped.load(Ordering::SeqCst) {
                         return;
                     }
-                    let folder = folder.clone();
+                    let files = Arc::clone(&files);
                     // A browser that left does not want the answer.
-                    std::thread::spawn(move || answer(&folder, stream).ok());
+                    std::thread::spawn(move || answer(&files, stream).ok());
                 }
             })
         };
@@ -86,6 +87,11 @@ impl Server {
     /// What it serves.
     pub(crate) fn folder(&self) -> &Path {
         &self.folder
+    }
+
+    /// Returns the URL of a file on a second origin that this server also answers.
+    pub(crate) fn other_origin_url(&self, path: &str) -> String {
+        format!("http://localhost:{}/{path}", self.address.port())
     }
 
     /// The address of a file.
@@ -106,7 +112,7 @@ impl Drop for Server {
 }
 
 /// Answers one request: each has a connection of its own.
-fn answer(folder: &Path, mut stream: TcpStream) -> std::io::Result<()> {
+fn answer(files: &Files, mut stream: TcpStream) -> std::io::Result<()> {
     stream.set_read_timeout(Some(PATIENCE))?;
     let mut lines = BufReader::new(stream.try_clone()?).lines();
     let request = lines.next().unwrap_or_else(|| Ok(String::new()))?;
@@ -120,41 +126,48 @@ fn answer(folder: &Path, mut stream: TcpStream) -> std::io::Result<()> {
         .strip_prefix(SUB_FOLDER.trim_end_matches('/'))
         .unwrap_or(path);
     let path = path.trim_start_matches('/');
-    let (path, apart) = match path.strip_prefix(ISOLATED) {
-        Some(path) => (path, APART),
-        None => (path, ""),
-    };
+    let (host, path) = Host::of(path);
     let path = if path.is_empty() { "index.html" } else { path };
-    let (status, body) = match file(folder, path) {
+    let mut headers = vec![host.headers().to_owned()];
+    let (status, body) = match file(files, host, path) {
         Some(body) => ("200 OK", body),
+        None if host == Host::Redirect => {
+            let port = stream.local_addr()?.port();
+            headers.push(format!("Location: http://localhost:{port}/cdn/{path}\r\n"));
+            ("302 Found", Vec::new())
+        }
         None => ("404 Not Found", Vec::new()),
     };
-    let (kind, length) = (mime(path), body.len());
-    let policy = if path.starts_with("book/") || path.starts_with("recipes/") {
-        POLICY_OF_BOOK
-    } else {
-        POLICY
+    if host.has_policy() {
+        let is_book = path.starts_with("book/");
+        let policy = if is_book { POLICY_OF_BOOK } else { POLICY };
+        headers.push(format!("Content-Security-Policy: {policy}\r\n"));
+    }
+    let kind = match mime(path) {
+        kind if host == Host::Cdn && kind.starts_with("text/html") => "text/plain",
+        kind => kind,
     };
+    let (headers, length) = (headers.concat(), body.len());
     write!(
         stream,
         "HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nContent-Length: {length}\r\n\
-         Content-Security-Policy: {policy}\r\nCache-Control: no-store\r\n\
-         Access-Control-Allow-Origin: *\r\n{apart}Connection: close\r\n\r\n"
+         Cache-Control: no-store\r\n{headers}Connection: close\r\n\r\n"
     )?;
     stream.write_all(&body)
 }
 
-/// What is served under this name.
-fn file(folder: &Path, path: &str) -> Option<Vec<u8>> {
+/// Returns the content that a host serves for a path.
+fn file(files: &Files, host: Host, path: &str) -> Option<Vec<u8>> {
     match path.rsplit('/').next() {
         Some("witness.js") => return Some(WITNESS.into()),
         Some("axe.js") => return std::fs::read(std::env::var_os("AXE")?).ok(),
+        Some(name) if name == SCENARIO.0 => return Some(SCENARIO.1.into()),
         _ => {}
     }
     let inside = Path::new(path)
         .components()
         .all(|part| matches!(part, Component::Normal(_)));
-    let body = inside.then(|| std::fs::read(folder.join(path)).ok())??;
+    let body = inside.then(|| files.read(host, path))??;
     Some(if mime(path).starts_with("text/html") {
         witnessed(&body)
     } else {
@@ -169,7 +182,7 @@ fn witnessed(page: &[u8]) -> Vec<u8> {
     page.replacen("<head>", with, 1).into_bytes()
 }
 
-fn mime(path: &str) -> &'static str {
+pub(crate) fn mime(path: &str) -> &'static str {
     match path.rsplit('.').next() {
         Some("html") => "text/html; charset=utf-8",
         Some("js") => "text/javascript",

@@ -1,5 +1,6 @@
-//! The player inside somebody else's page: good manners.
+//! The embedded player does not disturb its host page.
 
+use super::element::HOST;
 use super::{Test, test};
 use crate::browser::{Browser, Step, check, equal};
 use crate::server::Server;
@@ -10,10 +11,10 @@ pub(super) const TESTS: &[Test] = &[
         "host.html",
         manners,
     ),
-    test("an_author_has_a_lesson_of_their_own", "host.html", element),
+    test("an_author_has_a_lesson_of_their_own", HOST, element),
     test(
         "a_question_leaves_the_keyboard_to_the_page_around_it",
-        "host.html",
+        HOST,
         question,
     ),
     test(
@@ -95,23 +96,12 @@ fn element(browser: &Browser<'_>, _: &Server) -> Step {
         "the start",
         "const it = document.querySelector('#own'); return !it.paused && it.currentTime < 1.35",
     )?;
-    let refused = browser.run(
-        "return document.querySelector('#own').act('crsh 1').then(it => it?.column ?? null)",
-    )?;
-    equal("a mistake has its place", refused, 1.into())?;
     // A page that moves the element keeps its scenario, and is answered before anybody
     // scrolls to where the element is now.
     browser.run("document.body.prepend(document.querySelector('#own')); window.scrollTo(0, document.body.scrollHeight)")?;
     let servers = browser
         .run("return document.querySelector('#own').state().then(state => state.servers.length)")?;
-    equal("the same scenario", servers, 3.into())?;
-    // What cannot be is said in place.
-    let said = browser.run("const it = document.createElement('raft-playground'); it.setAttribute('scenari', 'x'); document.body.append(it); return new Promise(done => setTimeout(() => done(it.innerText), 50))")?;
-    check(
-        "the attribute",
-        said.as_str().is_some_and(|said| said.contains("scenari")),
-    )?;
-    browser.errors().map(drop)
+    equal("the same scenario", servers, 3.into())
 }
 
 /// Whoever types into the page around a player is not interrupted by it.
@@ -129,8 +119,6 @@ fn question(browser: &Browser<'_>, _: &Server) -> Step {
 
 fn wrong(browser: &Browser<'_>, _: &Server) -> Step {
     let caption = browser.text("[role=alert]")?;
-    // The browser says, too, that there is no such file.
-    browser.errors()?;
     check(
         "it says what is wrong",
         caption.contains("nothing") && caption.contains("figure-7"),

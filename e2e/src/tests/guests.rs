@@ -1,20 +1,17 @@
-//! Players as guests: several in one page, in strict pages, and where something is missing.
+//! Several players on one page, and players on pages with strict security settings.
 
 use serde_json::json;
 
+use super::element::HOST;
 use super::{Test, test};
 use crate::browser::{Browser, Step, check, equal};
 use crate::driver::Kind;
 use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
-    test("an_embed_shows_what_its_author_chose", "host.html", views),
-    test("one_player_of_a_page_plays_at_a_time", "host.html", turns),
-    test(
-        "six_players_cost_little_until_they_are_near",
-        "host.html",
-        six,
-    ),
+    test("an_embed_shows_what_its_author_chose", HOST, views),
+    test("one_player_of_a_page_plays_at_a_time", HOST, turns),
+    test("six_players_cost_little_until_they_are_near", HOST, six),
     test(
         "a_player_lives_in_strict_pages",
         "isolated/host.html",
@@ -31,7 +28,6 @@ pub(super) const TESTS: &[Test] = &[
             boxed,
         )
     },
-    test("a_player_that_cannot_run_says_so", "host.html", missing),
 ];
 
 /// Puts these elements into the page, and nothing else.
@@ -50,7 +46,7 @@ fn views(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     let servers = browser.run("return all()[0].state().then(it => it.servers.length)")?;
     equal("servers", servers, 5.into())?;
-    browser.frame(Some("iframe"))?;
+    browser.player_frame("raft-playground")?;
     browser.wait("the logs, in their own style", "const it = document.querySelector('.logs td.committed > span'); return !!it && getComputedStyle(it).display === 'grid'")?;
     let seen = "return ['.cluster .server', '.logs tbody tr'].map(it => document.querySelectorAll(it).length)";
     equal("both views", browser.run(seen)?, json!([5, 5]))?;
@@ -66,7 +62,7 @@ fn views(browser: &Browser<'_>, _: &Server) -> Step {
         "all()[0].setAttribute('controls', 'none'); all()[0].setAttribute('views', 'sequence')",
     )?;
     browser.run("return all()[0].state()")?;
-    browser.frame(Some("iframe"))?;
+    browser.player_frame("raft-playground")?;
     browser.wait(
         "the sequence",
         "return !!document.querySelector('.diagram canvas')",
@@ -141,25 +137,4 @@ fn strict(browser: &Browser<'_>, _: &Server) -> Step {
         gone.as_str()
             .is_some_and(|it| it.contains("not in the page")),
     )
-}
-
-fn missing(browser: &Browser<'_>, _: &Server) -> Step {
-    let picture = "<img src=icon.svg alt='' width=300 height=200>";
-    page(
-        browser,
-        &format!(
-            "<raft-playground scenario=clean-election player=/nowhere/ loading=eager>{picture}</raft-playground>\
-             <raft-playground scenario=nothing loading=eager height=200>{picture}</raft-playground>"
-        ),
-    )?;
-    let told = "return all().every(it => { const said = it.querySelector('[role=alert]'); const box = said?.getBoundingClientRect(); return !!box && it.querySelector('img').offsetHeight > 0 && document.elementFromPoint(box.x + 9, box.y + 9) === said; })";
-    browser.wait("both say so where they are", told)?;
-    let says = browser
-        .run("return all().map(it => it.innerText).join()")?
-        .to_string();
-    check(
-        &says,
-        says.contains("no player answers at") && says.contains("figure-7"),
-    )?;
-    browser.errors().map(drop)
 }

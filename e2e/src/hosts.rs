@@ -1,0 +1,130 @@
+//! The kinds of web host that the test server imitates, selected by the first path segment.
+//!
+//! Hosts that serve the player on its own take its files from the packed npm tarball, so the
+//! element's tests run on exactly what is published.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::sync::OnceLock;
+
+const TARBALL: &str = concat!("raft-playground-", env!("CARGO_PKG_VERSION"), ".tgz");
+
+/// A page with no Content Security Policy and no content.
+const BLANK_PAGE: &str = "<!doctype html><html lang=\"en\"><head><title>Host</title>\
+    <link rel=\"icon\" href=\"data:,\"></head><body></body></html>";
+
+/// A kind of web host.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Host {
+    /// The site, with a strict Content Security Policy and CORS.
+    Site,
+    /// The site without any Content Security Policy, so that only escaping protects it.
+    Unprotected,
+    /// A copy of the package, with a strict Content Security Policy and without CORS.
+    Package,
+    /// A copy of the package on a cross-origin isolated site, with CORS.
+    Isolated,
+    /// An npm CDN: CORS, and HTML as `text/plain`.
+    Cdn,
+    /// Redirects every request to the CDN on the second origin.
+    Redirect,
+    /// A single-page app that answers every path with the same blank page.
+    Blank,
+    /// The React app in the folder that `REACT_APP` names.
+    React,
+}
+
+impl Host {
+    /// Splits a path into its host and the path on that host.
+    pub(crate) fn of(path: &str) -> (Host, &str) {
+        match path.split_once('/') {
+            Some(("unprotected", rest)) => (Host::Unprotected, rest),
+            Some(("raft-playground", rest)) => (Host::Package, rest),
+            Some(("isolated", rest)) => (Host::Isolated, rest),
+            Some(("cdn", rest)) => (Host::Cdn, rest),
+            Some(("redirect", rest)) => (Host::Redirect, rest),
+            Some(("blank", rest)) => (Host::Blank, rest),
+            Some(("react", rest)) => (Host::React, rest),
+            _ => (Host::Site, path),
+        }
+    }
+
+    /// Returns the host's cross-origin headers, each with its line ending.
+    pub(crate) fn headers(self) -> &'static str {
+        match self {
+            Host::Site | Host::Unprotected | Host::Redirect => "Access-Control-Allow-Origin: *\r\n",
+            Host::Isolated => {
+                "Access-Control-Allow-Origin: *\r\nCross-Origin-Embedder-Policy: require-corp\r\n\
+                 Cross-Origin-Resource-Policy: cross-origin\r\n"
+            }
+            Host::Cdn => "Access-Control-Allow-Origin: *\r\nX-Content-Type-Options: nosniff\r\n",
+            Host::Package | Host::Blank | Host::React => "",
+        }
+    }
+
+    /// Returns whether the host sends a Content Security Policy.
+    pub(crate) fn has_policy(self) -> bool {
+        matches!(self, Host::Site | Host::Package | Host::Isolated)
+    }
+}
+
+/// The files of all hosts.
+pub(crate) struct Files {
+    site: PathBuf,
+    /// The temporary folder into which the tarball is unpacked on first use.
+    unpacked: PathBuf,
+    is_unpacked: OnceLock<bool>,
+}
+
+impl Files {
+    /// Serves `site` and the tarball in it. `port` keeps the folders of several servers apart.
+    pub(crate) fn new(site: &Path, port: u16) -> Files {
+        let name = format!("raftworks-e2e-package-{}-{port}", std::process::id());
+        Files {
+            site: site.to_owned(),
+            unpacked: std::env::temp_dir().join(name),
+            is_unpacked: OnceLock::new(),
+        }
+    }
+
+    /// Reads a file of a host.
+    pub(crate) fn read(&self, host: Host, path: &str) -> Option<Vec<u8>> {
+        let folder = match host {
+            Host::Unprotected if Path::new(path).extension().is_some_and(|it| it == "html") => {
+                let page = std::fs::read_to_string(self.site.join(path)).ok()?;
+                let policy = "http-equiv=\"Content-Security-Policy\"";
+                return Some(page.replace(policy, "name=\"disabled\"").into());
+            }
+            Host::Site | Host::Unprotected => self.site.clone(),
+            // The demo page is not in the package, but its relative URLs resolve there.
+            Host::Package | Host::Isolated if path == "host.html" => self.site.clone(),
+            Host::Package | Host::Isolated | Host::Cdn => self.package()?,
+            Host::React => std::env::var_os("REACT_APP")?.into(),
+            Host::Blank => return Some(BLANK_PAGE.into()),
+            Host::Redirect => return None,
+        };
+        std::fs::read(folder.join(path)).ok()
+    }
+
+    fn package(&self) -> Option<PathBuf> {
+        let is_unpacked = self.is_unpacked.get_or_init(|| {
+            let mut tar = Command::new("tar");
+            tar.arg("-xzf").arg(self.site.join(TARBALL));
+            tar.arg("-C").arg(&self.unpacked);
+            let is_unpacked = std::fs::create_dir_all(&self.unpacked).is_ok()
+                && tar.status().is_ok_and(|status| status.success());
+            if !is_unpacked {
+                eprintln!("cannot unpack {TARBALL}; `cargo xtask site` builds it");
+            }
+            is_unpacked
+        });
+        is_unpacked.then(|| self.unpacked.join("package"))
+    }
+}
+
+impl Drop for Files {
+    fn drop(&mut self) {
+        // The folder exists only if a test used the package.
+        let _ = std::fs::remove_dir_all(&self.unpacked);
+    }
+}
