@@ -28,13 +28,14 @@ pub fn xml(text: &str) -> Cow<'_, str> {
 }
 
 /// Escapes text for an HTML element or quoted attribute, so that a browser reads back the
-/// same text. The exception is NUL, which HTML turns into U+FFFD.
+/// same text. The exception is NUL, which HTML cannot represent; it becomes U+FFFD.
 ///
 /// The result is a single line without `{`, so it can be embedded in Markdown without
 /// ending the HTML block or forming a template directive such as `{{#include}}`.
 pub fn html(text: &str) -> Cow<'_, str> {
     replace(text, |c| match c {
-        '\0'..='\u{1f}' | '\'' | '{' => Some(reference(c)),
+        '\0' => Some(char::REPLACEMENT_CHARACTER.to_string()),
+        '\t' | '\n' | '\r' | '\'' | '{' => Some(reference(c)),
         _ => entity(c),
     })
 }

@@ -68,7 +68,7 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
         }
     }
     if value(options, "title").is_none() && !scenario.title.is_empty() {
-        attribute("title", Some(&scenario.title));
+        attribute("title", Some(&escape::terminal(&scenario.title)));
     }
     // The player already has the built-in scenarios.
     match scenarios::LIST.iter().find(|file| file.text() == text) {
@@ -119,6 +119,6 @@ fn poster(mut run: Run, time: Time, subject: Subject) -> String {
     format!(
         "<img src=\"{}\" alt=\"{}\" width=\"{width}\" height=\"{height}\">",
         escape::svg_data_url(&film.to_svg(None)),
-        escape::html(&film.alt())
+        escape::html(&escape::terminal(&film.alt()))
     )
 }
