@@ -1,62 +1,122 @@
-//! The recipes of `docs/recipes.md`, each built by the system that it is for. Blocks of that
-//! page name the file that they are; what comes of them is put beside the page, where the
-//! end-to-end tests look whether it lives.
+//! Follows the instructions in `docs/embed-docs.md` with the real documentation tools, then
+//! opens the results in a browser.
+//!
+//! The second word of a code block's info string says what to do with the block. A shell block
+//! is run in that directory, and any other block is appended to that file.
 
-use std::path::{Path, PathBuf};
+use std::ffi::OsStr;
+use std::path::Path;
 use std::process::Command;
 
-use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
+use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 use serde_json::json;
 
 use crate::page::{self, DIST};
 use crate::run::{cargo, run as run_command};
 use crate::{Outcome, package, tools};
 
-const PAGE: &str = "docs/recipes.md";
-/// What stands for the folder with the player's files. Here, that is the root of the host.
-const PLAYER: &str = "https://…/";
-const PYTHON: [&str; 6] = [
+const PAGE: &str = "docs/embed-docs.md";
+/// The placeholder for the player's URL. In the test, the player is at the root of the server.
+const PLAYER: &str = "https://example.com/raftworks/";
+const PYTHON: [&str; 7] = [
     "mkdocs==1.6.1",
+    "mkdocs-material==9.6.14",
     "sphinx==8.1.3",
     "nbconvert==7.16.6",
     "ipykernel==6.29.5",
     "readme-renderer==44.0",
     "cmarkgfm==2024.11.20",
 ];
+/// The directory and command with which each tool builds its site.
+const BUILDS: [(&str, &str); 6] = [
+    ("mdbook/my-book", "mdbook build"),
+    ("mkdocs", "mkdocs build --quiet"),
+    ("sphinx", "sphinx-build -q . _build"),
+    (
+        "jupyter",
+        "jupyter nbconvert --execute --to html raft.ipynb",
+    ),
+    // PyPI's renderer, which sanitizes HTML much as code hosts do.
+    (
+        "readme",
+        "python -m readme_renderer README.md -o index.html",
+    ),
+    ("rustdoc", "rustdoc lib.rs --crate-name raft -o build"),
+];
 
-/// Builds all of them, and looks at each in a browser.
+/// Builds every recipe and checks it in a browser.
 pub(crate) fn check() -> Outcome {
     page::built()?;
-    let folder =
-        std::path::absolute(Path::new(DIST).join("recipes")).map_err(|error| error.to_string())?;
-    // What an earlier build left there may have other names.
+    let absolute = |path: &Path| std::path::absolute(path).map_err(|error| error.to_string());
+    let folder = absolute(&Path::new(DIST).join("recipes"))?;
     let _ = std::fs::remove_dir_all(&folder);
-    unpack(&folder)?;
-    build(&folder)?;
-    let mut look = page::end_to_end(&["test", "--filter", "every_recipe_lives"])?;
-    run_command(look.env("RECIPES", "1"))
+    std::fs::create_dir_all(&folder).map_err(|error| error.to_string())?;
+    let package = package::pack(None)?.ok_or("the recipes need npm; install Node and try again")?;
+    let copy = folder.join(package.file_name().unwrap_or_default());
+    std::fs::copy(&package, copy).map_err(|error| error.to_string())?;
+
+    run_command(&mut cargo(&["build", "--quiet", "--package", "raftworks"]))?;
+    let mut programs = vec![
+        absolute(Path::new("target/debug"))?,
+        tools::python(&PYTHON, "they build the recipes")?,
+    ];
+    programs.extend(std::env::split_paths(&tools::mdbook()?));
+    let path = std::env::join_paths(programs).map_err(|error| error.to_string())?;
+
+    follow_page(&folder, &path)?;
+    let notebook = notebook(&folder.join("jupyter/cell.py"))?;
+    write(&folder.join("jupyter/raft.ipynb"), &notebook)?;
+    for (directory, command) in BUILDS {
+        shell(command, &folder.join(directory), &path)?;
+    }
+    docusaurus(&folder.join("docusaurus"))?;
+    let mut test = page::end_to_end(&["test", "--filter", "every_recipe_shows_a_cluster"])?;
+    let result = run_command(test.env("RECIPES", "1"));
+    if result.is_ok() {
+        // The results are not part of the site.
+        let _ = std::fs::remove_dir_all(&folder);
+    }
+    result
 }
 
-/// Writes the blocks of the page as the files that they name.
-fn unpack(folder: &Path) -> Outcome {
+/// Runs the page's commands and writes its files, in order.
+fn follow_page(folder: &Path, path: &OsStr) -> Outcome {
     let page = std::fs::read_to_string(PAGE).map_err(|error| format!("{PAGE}: {error}"))?;
-    let mut file: Option<PathBuf> = None;
-    for event in Parser::new(&page) {
-        match event {
-            Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(words))) => {
-                let name = words.split(' ').nth(1);
-                file = name.map(|name| folder.join(name));
+    let mut events = Parser::new(&page);
+    while let Some(event) = events.next() {
+        let Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) = event else {
+            continue;
+        };
+        let mut block = String::new();
+        while let Some(Event::Text(text)) = events.next() {
+            block.push_str(&text);
+        }
+        match info.split_once(' ') {
+            None => {}
+            Some(("raft", _)) => write(&folder.join("lesson.raft"), &block)?,
+            Some(("sh", directory)) => {
+                let script = block.replace("path/to", &format!("'{}'", folder.display()));
+                shell(&script, &folder.join(directory), path)?;
             }
-            Event::End(TagEnd::CodeBlock) => file = None,
-            Event::Text(block) => {
-                if let Some(file) = &file {
-                    write(file, &block.replace(PLAYER, "/"))?;
-                }
+            Some((_, name)) => {
+                let file = folder.join(name);
+                let existing = std::fs::read_to_string(&file).unwrap_or_default();
+                write(&file, &(existing + &block.replace(PLAYER, "/")))?;
             }
-            _ => {}
         }
     }
     Ok(())
+}
+
+fn shell(script: &str, directory: &Path, path: &OsStr) -> Outcome {
+    std::fs::create_dir_all(directory).map_err(|error| error.to_string())?;
+    let mut shell = Command::new("sh");
+    run_command(
+        shell
+            .args(["-ec", script])
+            .current_dir(directory)
+            .env("PATH", path),
+    )
 }
 
 fn write(file: &Path, text: &str) -> Outcome {
@@ -66,47 +126,7 @@ fn write(file: &Path, text: &str) -> Outcome {
     std::fs::write(file, text).map_err(fail)
 }
 
-fn build(folder: &Path) -> Outcome {
-    let python = tools::python(&PYTHON, "they build the recipes")?;
-    let call = |program: &str, system: &str, words: &[&str]| {
-        let mut command = Command::new(python.join(program));
-        run_command(command.args(words).current_dir(folder.join(system)))
-    };
-    call("mkdocs", "mkdocs", &["build", "--quiet"])?;
-    call("sphinx-build", "sphinx", &["-q", ".", "build"])?;
-
-    write(
-        &folder.join("jupyter/raft.ipynb"),
-        &notebook(&folder.join("jupyter/cell.py"))?,
-    )?;
-    let convert = ["nbconvert", "--execute", "--to", "html", "raft.ipynb"];
-    call("jupyter", "jupyter", &convert)?;
-
-    // PyPI shows a README by this program, as strictly as code hosts do.
-    let mut picture = cargo(&["run", "--quiet", "--package", "raftworks", "--", "picture"]);
-    picture.args([
-        "scenarios/leader-crash.raft",
-        "--from",
-        "500ms",
-        "--to",
-        "700ms",
-        "-o",
-    ]);
-    run_command(picture.arg(folder.join("readme/leader-crash.svg")))?;
-    let render = ["-m", "readme_renderer", "README.md", "-o", "index.html"];
-    call("python", "readme", &render)?;
-
-    let mut rustdoc = Command::new("rustdoc");
-    run_command(
-        rustdoc
-            .args(["lib.rs", "--crate-name", "raft", "-o", "build"])
-            .current_dir(folder.join("rustdoc")),
-    )?;
-    docusaurus(&folder.join("docusaurus"))?;
-    bundler(&folder.join("bundler"))
-}
-
-/// Docusaurus 3 does not work with every later webpack.
+/// webpack is pinned because some later versions break Docusaurus 3.
 const DOCUSAURUS: [&str; 5] = [
     "@docusaurus/core@3.10.2",
     "@docusaurus/preset-classic@3.10.2",
@@ -116,42 +136,21 @@ const DOCUSAURUS: [&str; 5] = [
 ];
 
 fn docusaurus(folder: &Path) -> Outcome {
-    // Here, its pages are not at the root of the host.
+    // The test serves the site from a subdirectory.
     let settings = folder.join("docusaurus.config.js");
     let text = std::fs::read_to_string(&settings).map_err(|error| error.to_string())?;
-    let here = r#"baseUrl: "/recipes/docusaurus/build/""#;
+    let here = r#"baseUrl: "/unprotected/recipes/docusaurus/build/""#;
     write(&settings, &text.replace(r#"baseUrl: "/""#, here))?;
-    npm(folder, "{ \"private\": true }\n", &DOCUSAURUS)?;
+    write(&folder.join("package.json"), "{ \"private\": true }\n")?;
+    let mut install = Command::new("npm");
+    install.args(["install", "--no-audit", "--no-fund", "--silent"]);
+    run_command(install.args(DOCUSAURUS).current_dir(folder))?;
     let mut build = Command::new(folder.join("node_modules/.bin/docusaurus"));
     build.env("DOCUSAURUS_DISABLE_TELEMETRY", "1");
     run_command(build.args(["build"]).current_dir(folder))
 }
 
-/// The package as an author installs it, and one file that esbuild makes of it.
-fn bundler(folder: &Path) -> Outcome {
-    let package = package::pack()?.ok_or("the recipes need npm; install Node and try again")?;
-    let manifest = "{ \"private\": true, \"type\": \"module\" }\n";
-    npm(folder, manifest, &[&package.to_string_lossy()])?;
-    let esbuild = tools::esbuild().ok_or("esbuild could not be installed")?;
-    let mut bundle = Command::new(esbuild.join("esbuild"));
-    bundle.args([
-        "main.js",
-        "--bundle",
-        "--format=esm",
-        "--log-level=warning",
-        "--outdir=build",
-    ]);
-    run_command(bundle.current_dir(folder))
-}
-
-fn npm(folder: &Path, manifest: &str, packages: &[&str]) -> Outcome {
-    write(&folder.join("package.json"), manifest)?;
-    let mut install = Command::new("npm");
-    install.args(["install", "--no-audit", "--no-fund", "--silent"]);
-    run_command(install.args(packages).current_dir(folder))
-}
-
-/// A notebook with this one cell.
+/// Returns a Jupyter notebook whose only cell is the file `cell`.
 fn notebook(cell: &Path) -> Outcome<String> {
     let source = std::fs::read_to_string(cell).map_err(|error| error.to_string())?;
     let cell = json!({"cell_type": "code", "id": "raft", "source": source, "metadata": {}, "outputs": [], "execution_count": null});

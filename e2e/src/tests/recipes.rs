@@ -1,39 +1,39 @@
-//! What other people's documentation systems made of the recipes.
+//! Opens the sites that `xtask/src/recipes.rs` builds from `docs/embed-docs.md`.
 
 use super::{Test, once, test};
 use crate::browser::{Browser, Step};
 use crate::server::Server;
 
-pub(super) const NAME: &str = "every_recipe_lives";
+pub(super) const NAME: &str = "every_recipe_shows_a_cluster";
 
 pub(super) const TESTS: &[Test] = &[once(test(NAME, "host.html", all))];
 
-/// Where each system puts its page.
-const PAGES: [&str; 11] = [
-    "plain/index.html",
-    "plain/frame.html",
-    "bundler/index.html",
-    "mkdocs/site/index.html",
-    "sphinx/build/index.html",
-    "docusaurus/build/index.html",
-    "rustdoc/build/raft/index.html",
-    "jupyter/raft.html",
-    "readme/index.html",
-    "hugo/raft.html",
-    "antora/page.html",
+/// The page that each tool generates, and the script that checks it.
+const PAGES: [(&str, &str); 9] = [
+    ("mdbook/my-book/book/chapter_1.html", ELEMENTS),
+    ("mkdocs/site/failover/index.html", ELEMENTS),
+    ("sphinx/_build/index.html", ELEMENTS),
+    ("docusaurus/build/index.html", ELEMENTS),
+    ("rustdoc/build/raft/index.html", ELEMENTS),
+    ("html/index.html", ELEMENTS),
+    ("html/frame.html", FRAME),
+    ("jupyter/raft.html", FRAME),
+    ("readme/index.html", IMAGE),
 ];
 
-/// Whether there is a player, in an element or in a frame, or else a picture, and it lives.
-const LIVES: &str = "const [player, frame, image] = ['raft-playground', 'iframe', 'img'].map(it => document.querySelector(it));
-    if (player) return customElements.whenDefined('raft-playground').then(() => player.state()).then(it => it.servers.length > 1);
-    if (frame) { frame.loading = 'eager'; return frame.contentWindow?.raftworks?.state().servers.length > 1; }
-    return image?.complete === true && image.naturalWidth > 0";
+const ELEMENTS: &str = "const players = [...document.querySelectorAll('raft-playground')];
+    return players.length > 0 && customElements.whenDefined('raft-playground')
+        .then(() => Promise.all(players.map(player => player.state())))
+        .then(states => states.every(state => state.servers.length > 1))";
+const FRAME: &str =
+    "return document.querySelector('iframe').contentWindow.raftworks?.state().servers.length > 1";
+const IMAGE: &str = "return document.querySelector('img').naturalWidth > 0";
 
 fn all(browser: &Browser<'_>, server: &Server) -> Step {
-    for page in PAGES {
-        browser.go(&server.url(&format!("recipes/{page}")))?;
-        browser.wait(page, LIVES)?;
-        // What else their pages ask for is theirs.
+    for (page, is_ready) in PAGES {
+        browser.go(&server.url(&format!("unprotected/recipes/{page}")))?;
+        browser.wait(page, is_ready)?;
+        // Ignore the tools' own errors, such as web fonts that cannot be fetched.
         browser.errors()?;
     }
     Ok(())
