@@ -284,8 +284,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   #spacer = createElement("div", { className: "spacer" });
   #button = createElement("button", { type: "button", hidden: true }, createPlayIcon(), createElement("b"));
   #alert = createElement("p", { hidden: true });
-  /** The rule that applies the width and height attributes. The page's own CSS overrides it. */
-  #size;
+  /** Applies the width and height attributes. The page's own CSS overrides it. */
+  #sizeSheet = new CSSStyleSheet();
   #children = new MutationObserver(() => this.#scheduleUpdate());
   #inlineText = "";
   #warnings = new Set();
@@ -297,13 +297,12 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     super();
     // Unlike <style>, a constructed style sheet needs no 'unsafe-inline' in the page's policy.
     const sheet = new CSSStyleSheet();
-    sheet.replaceSync(`:host {} ${STYLES}`);
-    this.#size = sheet.cssRules[0].style;
+    sheet.replaceSync(STYLES);
     this.#alert.setAttribute("role", "alert");
     this.#button.addEventListener("click", () => this.#session?.wanted.resolve());
     this.#box.append(createElement("slot"), this.#spacer, this.#button, this.#alert);
     const root = this.attachShadow({ mode: "open" });
-    root.adoptedStyleSheets = [sheet];
+    root.adoptedStyleSheets = [sheet, this.#sizeSheet];
     root.append(this.#box);
   }
 
@@ -313,7 +312,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       if (!Object.hasOwn(this, name)) continue;
       const value = this[name];
       delete this[name];
-      this[name] = value;
+      // Material for MkDocs runs `element.src = element.src`, which must not remove the attribute.
+      if (value !== undefined) this[name] = value;
     }
     this.#readInlineText();
     this.#children.observe(this, { childList: true, characterData: true, subtree: true });
@@ -448,10 +448,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     for (const name of this.getAttributeNames()) {
       if (!ATTRIBUTES.includes(name) && !GLOBAL_ATTRIBUTE.test(name)) this.#warn(`Ignoring the unknown attribute "${name}".`);
     }
-    for (const side of ["width", "height"]) {
-      this.#size.removeProperty(side);
-      this.#size.setProperty(side, /^[\d.]+$/.test(this[side]) ? `${this[side]}px` : this[side]);
-    }
+    this.#updateSize();
     this.#box.classList.toggle("has-poster", this.querySelector(":scope > :not(script)") !== null);
     this.#readInlineText();
     const settings = this.#settings();
@@ -464,6 +461,13 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     this.#updateLoading();
     this.#updateTitle(settings);
     this.#updateTheme();
+  }
+
+  #updateSize() {
+    // Assigning to a style object drops any value that is not a valid length.
+    const { style } = createElement("div");
+    for (const side of ["width", "height"]) style[side] = /^[\d.]+$/.test(this[side]) ? `${this[side]}px` : this[side];
+    this.#sizeSheet.replaceSync(`:host { ${style.cssText} }`);
   }
 
   #updateLoading() {
