@@ -10,10 +10,10 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use raftworks_sim::{Run, Scenario, Time};
+use raftworks_view::escape;
 use raftworks_view::narration::{split, until_next_sentence};
 use raftworks_view::picture::Room;
 use raftworks_view::picture::film::{Cut, Subject, film};
-use raftworks_view::picture::svg::escape;
 use raftworks_view::scenarios::{chapter_file, chapters};
 use raftworks_view::words::{self, Language};
 
@@ -27,9 +27,7 @@ const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 656.0), ("narrow", 358.0, 
 
 /// An element that says the same in both languages.
 fn in_both(tag: &str, class: &str, english: &str, german: &str) -> String {
-    let [mut text, mut other] = [String::new(), String::new()];
-    escape(english, &mut text);
-    escape(german, &mut other);
+    let (text, other) = (escape::xml(english), escape::xml(german));
     let class = match class {
         "" => String::new(),
         class => format!(" class=\"{class}\""),
@@ -54,8 +52,8 @@ fn election() -> String {
     let cut = Cut {
         subject: Subject::default(),
         room: Room {
-            width: 800.0,
-            height: 560.0,
+            width: 440.0,
+            height: 480.0,
             ..Room::default()
         },
         from,
