@@ -4,6 +4,7 @@
 (() => {
   "use strict";
   const PROTOCOL = 1;
+  const SCROLLBAR_PX = 24;
   const root = document.documentElement;
   let isConnected = false;
   let failure = null;
@@ -95,8 +96,10 @@
   function reportHeight() {
     if (innerWidth === 0 || !document.querySelector(".embed")) return;
     const height = neededHeight();
-    if (innerWidth === reported.width && height <= reported.height) return;
-    reported = { width: innerWidth, height };
+    // A new height can toggle the page's scrollbar. Treating that as a resize would oscillate.
+    const isResized = Math.abs(innerWidth - reported.width) > SCROLLBAR_PX;
+    if (!isResized && height <= reported.height) return;
+    reported = { width: isResized ? innerWidth : reported.width, height };
     post({ height });
   }
 

@@ -145,8 +145,6 @@ fn changes(browser: &Browser<'_>, _: &Server) -> Step {
         player.width = 600;
         await player.state();
         same("reflection", [player.together, player.loop, player.offsetWidth], [true, false, 600]);
-        const { RaftPlaygroundElement } = await import("/raft-playground/raft-playground.js");
-        same("the exported class", player instanceof RaftPlaygroundElement, true);
 
         // Elements of another document are upgraded only when they are inserted.
         const early = document.implementation.createHTMLDocument().createElement("raft-playground");
@@ -238,13 +236,14 @@ fn height(browser: &Browser<'_>, _: &Server) -> Step {
         const isUnclipped = (it) => it.scrollHeight <= it.clientHeight + 1;
         for (const width of [740, 360]) {
             player.width = width;
-            await until(() => inside(player, "html").clientWidth === width
-                && allInside(player, ".logs tbody tr").length === 7
-                && inside(player, ".logs thead [data-of]").textContent === "1"
-                && allInside(player, ".logs thead [data-of]").length >= 12
-                && allInside(player, ".words, .log-scroll").every(isUnclipped)
-                && inside(player, ".views > .picture").offsetHeight >= 295
-                && allInside(player, ".lane-names button").every((it) => it.offsetHeight >= 30));
+            await until(() => inside(player, "html").clientWidth === width);
+            await until(() => allInside(player, ".logs tbody tr").length === 7);
+            await until(() => inside(player, ".logs thead [data-of]").textContent === "1");
+            await until(() => allInside(player, ".logs thead [data-of]").length >= 12);
+            await until(() => isUnclipped(inside(player, ".words")));
+            await until(() => isUnclipped(inside(player, ".log-scroll")));
+            await until(() => inside(player, ".views > .picture").offsetHeight >= 345);
+            await until(() => allInside(player, ".lane-names button").every((it) => it.offsetHeight >= 30));
         }
 
         Object.assign(player, { views: "logs", width: 740 });

@@ -16,8 +16,14 @@ pub(super) const TESTS: &[Test] = &[
     test("element_survives_hostile_attribute_values", BLANK, hostile),
 ];
 
+/// Loads the element's script and checks its export.
 fn import(browser: &Browser<'_>, url: &str) -> Step {
-    script(browser, &format!("await import({})", json!(url))).map(drop)
+    let body = format!(
+        "const {{ RaftPlaygroundElement }} = await import({});
+         same('the exported class', RaftPlaygroundElement === customElements.get('raft-playground'), true)",
+        json!(url)
+    );
+    script(browser, &body).map(drop)
 }
 
 /// German and the logs view are in modules that the frame downloads later.
@@ -60,20 +66,21 @@ fn foreign(browser: &Browser<'_>, server: &Server) -> Step {
         const [player] = mount(`<raft-playground scenario=leader-crash player=${cdn}></raft-playground>`);
         await player.state();
         player.addEventListener("click", () => player.events.push("click"));
+        player.addEventListener("caption", () => player.events.push(player.offsetHeight));
         player.events.length = 0;
         // A message from the page itself is not from the player.
         postMessage({ raftworks: 1, event: "ended" }, "*");"#;
     script(browser, &format!("const cdn = {cdn}; {body}"))?;
     browser.player_frame("raft-playground")?;
     browser.run(
-        "parent.postMessage({ raftworks: 1, event: 'click', height: 1e9 }, '*');
-         parent.postMessage({ raftworks: 1, event: 'caption' }, '*')",
+        "parent.postMessage({ raftworks: 1, event: 'click' }, '*');
+         parent.postMessage({ raftworks: 1, event: 'caption', height: 1e9 }, '*')",
     )?;
     browser.frame(None)?;
     let body = r#"
         const [player] = players();
         await until(() => player.events.length > 0);
-        same("forged events and height", [player.events, player.offsetHeight], [["caption"], 4000]);"#;
+        same("forged events and height", player.events, ["caption", 4000]);"#;
     script(browser, body)?;
     browser.errors().map(drop)
 }
