@@ -17,7 +17,13 @@ const FOR_MADSIM: &str = "--cfg madsim";
 
 /// Measures what the README promises.
 pub(crate) fn figures() -> Outcome {
-    let mut events = cargo(&["run", "--release", "--quiet", "--package", "raftworks-sim"]);
+    let mut events = cargo(&[
+        "run",
+        "--profile=dist",
+        "--quiet",
+        "--package",
+        "raftworks-sim",
+    ]);
     run(events.args(["--example", "events"]))?;
     page::build()?;
     size::print()?;

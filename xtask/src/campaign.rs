@@ -5,9 +5,19 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use crate::run::{cargo, run as run_command};
 use crate::test::{Step, run_steps};
-use crate::{Outcome, bench, optimize, recipes};
+use crate::{Outcome, bench, many_machines, optimize, recipes, reproducible};
 
-const STEPS: [Step; 10] = [
+const STEPS: &[Step] = &[
+    Step {
+        name: "reproducible",
+        what: "two clean builds of the playground are identical",
+        run: reproducible::check,
+    },
+    Step {
+        name: "many-machines",
+        what: "the scripts in deploy/ resume a killed task and match a single run",
+        run: many_machines::check,
+    },
     Step {
         name: "seeds",
         what: "a million random clusters with every fault, twenty minutes of one core",
@@ -62,7 +72,7 @@ const STEPS: [Step; 10] = [
 
 /// Runs the steps whose name contains `only`.
 pub(crate) fn run(only: Option<&str>, list: bool) -> Outcome {
-    run_steps("campaign", &STEPS, only, list)
+    run_steps("campaign", STEPS, only, list)
 }
 
 fn seeds() -> Outcome {
@@ -82,7 +92,7 @@ fn million(found: &str, how: &[&str]) -> Outcome {
     let found = program.with_file_name(format!("{found}-{day}.jsonl"));
     let seeds = format!("{}..{}", day * 1_000_000, (day + 1) * 1_000_000);
     let mut explore = Command::new(program);
-    explore.args(["explore", "--seeds", &seeds, "--resume", "--json-lines"]);
+    explore.args(["fuzz", "--seeds", &seeds, "--resume", "--json-lines"]);
     run_command(explore.arg(&found).args(how))
 }
 

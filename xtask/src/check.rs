@@ -1,18 +1,19 @@
-//! The fast part: format, lints, documentation, versions, tidiness.
+//! Static checks: formatting, lints, documentation, versions and repository hygiene.
 
 use std::path::Path;
 
 use serde_json::Value;
 
 use crate::Outcome;
-use crate::run::{cargo, output, run, shown};
-use crate::{tidy, tools};
+use crate::run::{cargo, output, run};
+use crate::{release, tidy, tools};
 
-/// All of it, the quickest first.
+/// Runs all checks except [`docs`], the quickest first.
 pub(crate) fn all() -> Outcome {
     tidy::check()?;
     rust_version()?;
-    ready_to_publish()?;
+    trunk_watches_all_crates()?;
+    release::check_packages()?;
     tools::rustup("component", "rustfmt", "it checks the format")?;
     run(&mut cargo(&["fmt", "--all", "--check"]))?;
     format_of_benchmarks()?;
@@ -35,7 +36,11 @@ pub(crate) fn all() -> Outcome {
         "--target",
         tools::WASM,
     ];
-    run(cargo(&for_page).args(["--quiet", "--", "-D", "warnings"]))?;
+    run(cargo(&for_page).args(["--quiet", "--", "-D", "warnings"]))
+}
+
+/// Builds the API documentation with warnings denied.
+pub(crate) fn docs() -> Outcome {
     let docs = [
         "doc",
         "--workspace",
@@ -47,6 +52,24 @@ pub(crate) fn all() -> Outcome {
         "e2e",
     ];
     run(cargo(&docs).env("RUSTDOCFLAGS", "-D warnings"))
+}
+
+/// Checks that Trunk rebuilds the playground when any workspace crate that it uses changes.
+fn trunk_watches_all_crates() -> Outcome {
+    let config = std::fs::read_to_string("Trunk.toml").map_err(|error| error.to_string())?;
+    let watched = config.lines().find(|line| line.starts_with("watch = "));
+    let mut tree = cargo(&["tree", "--package", "raftworks-web", "--edges", "normal"]);
+    let tree = output(tree.args(["--prefix", "none"])).ok_or("cargo tree failed")?;
+    for line in tree
+        .lines()
+        .filter_map(|line| line.strip_prefix("raftworks-"))
+    {
+        let folder = line.split(' ').next().unwrap_or_default();
+        if !watched.is_some_and(|it| it.contains(&format!("\"{folder}\""))) {
+            return Err(format!("add \"{folder}\" to the watch list in Trunk.toml"));
+        }
+    }
+    Ok(())
 }
 
 /// The benchmarks are a workspace of their own, which is compiled only to be run.
@@ -61,24 +84,6 @@ fn format_of_benchmarks() -> Outcome {
         }
     }
     Ok(())
-}
-
-/// What is published can be packed, and nothing is missing that crates.io asks for.
-fn ready_to_publish() -> Outcome {
-    let mut pack = cargo(&["package", "--no-verify", "--allow-dirty"]);
-    let packages = packages()?;
-    let ours = packages
-        .iter()
-        .filter(|package| package["source"].is_null());
-    for package in ours.filter(|package| package["publish"].is_null()) {
-        pack.args(["--package", package["name"].as_str().unwrap_or_default()]);
-    }
-    let packed = pack.output().map_err(|error| error.to_string())?;
-    let said = String::from_utf8_lossy(&packed.stderr);
-    if packed.status.success() && !said.contains("warning") {
-        return Ok(());
-    }
-    Err(format!("failed: {}\n{said}", shown(&pack)))
 }
 
 /// The `rust-version` that we state is the highest that a dependency of what we

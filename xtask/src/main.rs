@@ -1,37 +1,35 @@
-//! The project's own commands: `cargo xtask serve`, `cargo xtask test`, …
+//! Build, test and release tasks: `cargo xtask serve`, `cargo xtask test` and others.
 //!
-//! Each installs what it misses, says what it does and why, and says what to do
-//! next when something fails.
+//! Each task installs the tools that it needs, and prints the commands that it runs.
 
 mod bench;
 mod browsers;
 mod campaign;
 mod check;
-mod documents;
 mod links;
+mod many_machines;
 mod offline;
 mod optimize;
 mod package;
 mod page;
-mod program;
 mod published;
 mod recipes;
-mod rest;
+mod release;
+mod reproducible;
 mod run;
-mod shorten;
+mod serve;
 mod site;
 mod size;
 mod split;
 mod test;
 mod tidy;
 mod tools;
-mod whose;
 
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
-/// The project's own commands.
+/// Build, test and release tasks of the Raftworks workspace
 #[derive(Parser)]
 #[command(bin_name = "cargo xtask", arg_required_else_help = true)]
 struct Arguments {
@@ -41,108 +39,103 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Build the page, serve it on 127.0.0.1 and rebuild when a file changes.
+    /// Run the playground on 127.0.0.1 and rebuild it when a file changes
     Serve {
-        /// The port; the next free one is taken when it is in use.
+        /// Port to listen on; if it is in use, the next free one is taken
         #[arg(long, default_value_t = 8080)]
         port: u16,
-        /// An optimized build, as it is published.
+        /// Build with optimizations
         #[arg(long)]
         release: bool,
     },
-    /// Build the page for publication into dist/; it works from any folder.
+    /// Build the optimized playground into dist/
     Build,
-    /// Build all that is published into dist/: the page, the book, and the documentation of
-    /// the crates.
+    /// Build the playground, the book, the API docs and the npm package into dist/
     Site {
-        /// Use the page that is there, as whoever writes the book does.
+        /// URL at which the site will be hosted, for snippets and links
+        #[arg(long, value_name = "URL", value_parser = site::parse_base_url)]
+        base_url: Option<String>,
+        /// Reuse the playground that is already in dist/
         #[arg(long)]
         keep_page: bool,
     },
-    /// Write the documents as pages, for the page that Trunk is building.
-    #[command(hide = true)]
-    Documents,
-    /// Check format, lints, documentation, versions and tidiness: the fast part
-    /// of `test`.
+    /// Check formatting, lints and repository hygiene
     Check,
-    /// Run everything that CI runs.
+    /// Run the test suite
     Test {
-        /// Run only the steps whose name contains this.
+        /// Also run the slow steps: more browsers, accessibility, packaging and others
         #[arg(long)]
+        full: bool,
+        /// Run only the steps whose name contains STEP, including those of --full
+        #[arg(long, value_name = "STEP")]
         only: Option<String>,
-        /// List the steps and stop.
+        /// List the steps
         #[arg(long)]
         list: bool,
     },
-    /// Run what takes hours, and is run before a release: a million clusters, every state
-    /// of a small one, long kills, and the core with every small mistake.
+    /// Run the pre-release checks that take hours
     Campaign {
-        /// Run only the steps whose name contains this.
-        #[arg(long)]
+        /// Run only the steps whose name contains STEP
+        #[arg(long, value_name = "STEP")]
         only: Option<String>,
-        /// List the steps and stop.
+        /// List the steps
         #[arg(long)]
         list: bool,
     },
-    /// Print what a download costs, raw and compressed.
+    /// Print download sizes and check their limits
     Size,
-    /// Measure the figures of the README, and print them with their targets.
+    /// Run the benchmarks of the simulator and the playground
     Bench {
-        /// Measure the core, the search of histories, the exploration of states, the
-        /// simulator and its shrinking beside other libraries instead.
+        /// Compare the core, the simulator and the checkers with other libraries instead
         #[arg(long)]
         libraries: bool,
-        /// Measure how long it takes to find that a rule of Raft is missing instead, by
-        /// seeds and by a model checker: ten minutes of one core.
+        /// Measure how long the fuzzer and a model checker take to detect a disabled rule instead
         #[arg(long, conflicts_with = "libraries")]
         find: bool,
-        /// What to look for, and for how long: `--find -- --seconds 10 --rule one-vote`.
-        #[arg(last = true, requires = "find")]
+        /// Options for --find, e.g. `--find -- --seconds 10 --rule one-vote`
+        #[arg(last = true, requires = "find", value_name = "OPTIONS")]
         words: Vec<String>,
     },
-    /// Build the command line for long campaigns, by a profile of its own work, and
-    /// measure it.
+    /// Build the CLI with profile-guided optimization for this CPU, and measure it
     Optimize,
-    /// Explore every state that three real servers can reach, within bounds, and
-    /// check the safety properties in each.
-    Explore {
-        /// Larger bounds; where those have no end, every state that so many steps lead to.
-        /// That takes some five minutes, and 7 GB of memory.
+    /// Check the safety properties in every reachable state of three servers, within bounds
+    ModelCheck {
+        /// Use larger bounds (about five minutes and 7 GB of memory)
         #[arg(long)]
         all: bool,
     },
-    /// Break the core in every small way, one at a time, and list what no test notices.
+    /// Run mutation testing on the core, and list the mutants that survive
     Mutants {
-        /// Make subtle mistakes instead, in reads, leases and promises, and measure how
-        /// soon random clusters find each: some minutes of one core.
+        /// Use the hand-written mutants instead, and measure how soon the fuzzer finds each
         #[arg(long)]
         subtle: bool,
-        /// List the subtle mistakes and stop.
+        /// List the hand-written mutants
         #[arg(long, requires = "subtle")]
         list: bool,
-        /// Files of core/src, without their ending, or lines such as read:70; with --subtle,
-        /// names of mistakes. All, when none is named.
+        /// Modules of core/src or lines (e.g. read:70); with --subtle, mutant names [default: all]
         names: Vec<String>,
     },
-    /// Take screenshots of the page into shots/, at three widths in both themes.
+    /// Take screenshots of every view into shots/, at three widths in both themes
     Shots {
-        /// Take the README's pictures instead.
+        /// Regenerate the README's screenshots instead
         #[arg(long)]
         readme: bool,
     },
 }
 
-/// What a command comes to; the error says what to do next.
+/// Result of a task. The error message says what to do next.
 pub(crate) type Outcome<T = ()> = Result<T, String>;
 
 fn main() -> ExitCode {
     let outcome = run::enter_root().and_then(|()| match Arguments::parse().command {
-        Command::Serve { port, release } => page::serve(port, release),
+        Command::Serve { port, release } => serve::run(port, release),
         Command::Build => page::build(),
-        Command::Site { keep_page } => site::build(keep_page, None),
-        Command::Documents => documents::write(),
+        Command::Site {
+            base_url,
+            keep_page,
+        } => site::build(keep_page, base_url.as_deref(), None),
         Command::Check => check::all(),
-        Command::Test { only, list } => test::run(only.as_deref(), list),
+        Command::Test { full, only, list } => test::run(full, only.as_deref(), list),
         Command::Campaign { only, list } => campaign::run(only.as_deref(), list),
         Command::Size => page::build().and_then(|()| size::print()),
         Command::Bench {
@@ -153,7 +146,7 @@ fn main() -> ExitCode {
         } => bench::libraries(),
         Command::Bench { .. } => bench::figures(),
         Command::Optimize => optimize::command_line().map(drop),
-        Command::Explore { all } => bench::explore(all),
+        Command::ModelCheck { all } => bench::explore(all),
         Command::Mutants {
             subtle: true,
             list,

@@ -12,11 +12,11 @@ use crate::tools;
 /// Where everything of it is.
 const FOLDER: &str = "target/optimized";
 /// The work whose ways are counted: seeds that no figure is measured with.
-const TRAINING: [&str; 5] = ["explore", "--seeds", "5000000..5000400", "--threads", "1"];
+const TRAINING: [&str; 5] = ["fuzz", "--seeds", "5000000..5000400", "--threads", "1"];
 /// What this processor can do, and others may not.
 const PROCESSOR: &str = "-Ctarget-cpu=native";
 /// The work that is measured, on one core.
-const MEASURED: [&str; 5] = ["explore", "--seeds", "0..4000", "--threads", "1"];
+const MEASURED: [&str; 5] = ["fuzz", "--seeds", "0..4000", "--threads", "1"];
 
 /// Builds it, says how fast it is, and where it is.
 pub(crate) fn command_line() -> Outcome<PathBuf> {
@@ -76,10 +76,17 @@ impl Host {
         let flags = format!("{PROCESSOR} {flag}");
         println!("RUSTFLAGS={flags}");
         for (package, what) in [("raftworks", "--bins"), ("raftworks-sim", "--examples")] {
-            let mut build = cargo(&["build", "--release", "--quiet", "--package", package, what]);
+            let mut build = cargo(&[
+                "build",
+                "--profile=dist",
+                "--quiet",
+                "--package",
+                package,
+                what,
+            ]);
             build.args(["--target", &self.triple, "--target-dir"]);
             run(build.arg(folder).env("RUSTFLAGS", &flags))?;
         }
-        Ok(folder.join(&self.triple).join("release"))
+        Ok(folder.join(&self.triple).join("dist"))
     }
 }

@@ -1,6 +1,6 @@
 //! Running other programs, with their commands shown.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use crate::Outcome;
@@ -57,4 +57,32 @@ pub(crate) fn cargo(words: &[&str]) -> Command {
     let mut command = Command::new("cargo");
     command.args(words);
     command
+}
+
+/// Lists all files below a folder, sorted.
+pub(crate) fn files_in(folder: impl AsRef<Path>) -> Outcome<Vec<PathBuf>> {
+    let folder = folder.as_ref();
+    let failed = |error| format!("{}: {error}", folder.display());
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(folder).map_err(failed)? {
+        let path = entry.map_err(failed)?.path();
+        if path.is_dir() {
+            files.extend(files_in(&path)?);
+        } else {
+            files.push(path);
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+/// Copies all files below `from` into `to`.
+pub(crate) fn copy_folder(from: impl AsRef<Path>, to: &Path) -> Outcome {
+    for file in files_in(&from)? {
+        let target = to.join(file.strip_prefix(&from).unwrap_or(&file));
+        std::fs::create_dir_all(target.parent().unwrap_or(to))
+            .and_then(|()| std::fs::copy(&file, &target))
+            .map_err(|error| format!("{}: {error}", target.display()))?;
+    }
+    Ok(())
 }

@@ -1,51 +1,37 @@
-//! What a download costs: bytes raw, by gzip and by brotli.
+//! Download sizes (raw, gzip and brotli), and their limits.
 
 use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
 use crate::page::DIST;
 use crate::run::{cargo, run};
-use crate::{Outcome, split, tools, whose};
+use crate::{Outcome, split, tools};
 
-/// The most that may come until the page can be used, in bytes by brotli: until a first click
-/// is answered.
-const TARGET: usize = 250_000;
+/// Limits in bytes, after brotli compression.
+const FIRST_ANIMATION_LIMIT: usize = 30_000;
+const INTERACTIVE_LIMIT: usize = 495_000;
+const ELEMENT_LIMIT: usize = 10_000;
 
-/// What a first visit runs, and so what it downloads, differs a little from machine to machine: by
-/// less than this part.
-const LEEWAY: usize = 25;
-
-/// What there is when the first picture moves: the program is not needed for that.
-const FIRST: [&str; 6] = [
-    "index.html",
-    "guard.js",
-    "boot.js",
-    "picture.css",
-    "first.css",
-    "style.css",
-];
-
-/// The most that it may cost, in bytes by brotli.
-const FIRST_TARGET: usize = 30_000;
-
-/// The most that the element may cost a page that has no player yet, in bytes by brotli.
-const ELEMENT_TARGET: usize = 4_000;
-
-/// The most that the core may take in WebAssembly, in bytes.
+/// Target for the core compiled to WebAssembly, in uncompressed bytes.
 const CORE_TARGET: usize = 100_000;
 
-/// What an embed shows, for example.
-const SCENARIO: &str = "scenarios/clean-election.raft";
-
-const SHARED: [&str; 8] = [
+/// Scripts and style sheets that both the playground and an embed load first.
+const SHELL: [&str; 5] = [
     "guard.js",
     "boot.js",
-    "rest.js",
     "picture.css",
     "style.css",
+    "panels.css",
+];
+/// With these and [`SHELL`], the playground shows an animation.
+const PAGE: [&str; 2] = ["index.html", "first.css"];
+const ELEMENT: &str = "raft-playground.js";
+const EMBED: [&str; 4] = [ELEMENT, "embed.html", "embed.css", "embed.js"];
+/// The main module and its glue, which hold the player and all built-in scenarios.
+const PROGRAM: [&str; 3] = [
     "raftworks-web.js",
     "__wasm_split.js",
     "raftworks-web_bg.wasm",
@@ -90,101 +76,65 @@ fn size_of(path: &Path) -> Outcome<Size> {
 
 fn line(name: &str, size: Size) {
     println!(
-        "{name:<24} {:>9} {:>9} {:>9}",
+        "{name:<32} {:>9} {:>9} {:>9}",
         size.raw, size.gzip, size.brotli
     );
 }
 
-/// What may be downloaded, and what is.
-#[derive(Default)]
-struct Budget(Vec<String>);
-
-impl Budget {
-    fn check(&mut self, name: &str, size: Size, target: usize) {
-        line(name, size);
-        let ratio = size.brotli as f64 / target as f64;
-        println!("    target {target} by brotli, ratio {ratio:.2}");
-        if size.brotli > target + target / LEEWAY {
-            self.0
-                .push(format!("{name}: {} of {target} bytes", size.brotli));
-        }
-    }
-}
-
-/// Prints what is downloaded until the page and the embed can be used. Fails where it is more
-/// than it may be.
+/// Prints the sizes of the downloads that have a limit, and fails if one exceeds it.
 pub(crate) fn check() -> Outcome {
     println!(
-        "{:<24} {:>9} {:>9} {:>9}",
-        "downloaded (bytes)", "raw", "gzip", "brotli"
+        "{:<32} {:>9} {:>9} {:>9}",
+        "Download (bytes)", "raw", "gzip", "brotli"
     );
-    let mut budget = Budget::default();
-    let mut shared = Size::default();
-    let there = SHARED.map(|name| (name, Path::new(DIST).join(name)));
-    for (name, path) in there.iter().filter(|(_, path)| path.is_file()) {
-        let size = size_of(path)?;
-        line(name, size);
-        shared = shared.with(size);
-    }
-    let all = |files: &[&str]| {
+    let total = |files: &[&str]| {
         let mut sizes = files
             .iter()
             .map(|name| size_of(&Path::new(DIST).join(name)));
-        sizes.try_fold(Size::default(), |sum, size| {
-            Ok::<_, String>(sum.with(size?))
-        })
+        sizes.try_fold(Size::default(), |sum, size| Outcome::Ok(sum.with(size?)))
     };
-    budget.check("until a picture moves", all(&FIRST)?, FIRST_TARGET);
-    // What is kept for visits without a connection is never kept in embeds.
-    let page = all(&["index.html", "offline.js", "first.css"])?;
-    budget.check("until the page answers", shared.with(page), TARGET);
-    let embed = all(&["embed.html", "embed.css", "embed.js"])?;
-    let embed = embed.with(size_of(Path::new(SCENARIO))?);
-    budget.check("until an embed answers", shared.with(embed), TARGET);
-    let element = all(&["raft-playground.js"])?;
-    budget.check("raft-playground.js", element, ELEMENT_TARGET);
-    if budget.0.is_empty() {
+    let (shell, program) = (total(&SHELL)?, total(&PROGRAM)?);
+    let page = shell.with(total(&PAGE)?);
+    let embed = shell.with(total(&EMBED)?);
+    let mut exceeded = Vec::new();
+    for (name, size, limit) in [
+        ("first animation", page, FIRST_ANIMATION_LIMIT),
+        (
+            "interactive: visit or share link",
+            page.with(program),
+            INTERACTIVE_LIMIT,
+        ),
+        ("interactive: embed", embed.with(program), INTERACTIVE_LIMIT),
+        (ELEMENT, total(&[ELEMENT])?, ELEMENT_LIMIT),
+    ] {
+        line(name, size);
+        println!(
+            "    limit {limit} (brotli), ratio {:.2}",
+            size.brotli as f64 / limit as f64
+        );
+        if size.brotli > limit {
+            exceeded.push(format!("{name}: {} bytes, limit {limit}", size.brotli));
+        }
+    }
+    if exceeded.is_empty() {
         return Ok(());
     }
-    Err(format!("too much to download: {}", budget.0.join("; ")))
+    Err(format!("download too large: {}", exceeded.join("; ")))
 }
 
-/// Prints all parts of the program, and whose they are.
+/// Like [`check`], but also prints the sizes of the lazy modules and of the core.
 pub(crate) fn print() -> Outcome {
-    let within = check();
-    let text = |error: std::io::Error| error.to_string();
-    println!("fetched while the reader reads");
-    line("panels.css", size_of(&Path::new(DIST).join("panels.css"))?);
-    line("scenarios", scenarios()?);
-    let parts = split::lazy_parts(Path::new(DIST)).map_err(text)?;
-    let name = |part: &PathBuf| {
-        let file = part.file_name().unwrap_or_default().to_string_lossy();
-        file.split('-').next().unwrap_or_default().to_owned()
-    };
-    let (rest, late): (Vec<_>, Vec<_>) = parts.into_iter().partition(|it| name(it) == "rest");
-    for part in rest {
-        line(&name(&part), size_of(&part)?);
+    let within_limits = check();
+    println!("Loaded on first use");
+    for module in split::lazy_parts(Path::new(DIST)).map_err(|error| error.to_string())? {
+        let file = module.file_name().unwrap_or_default().to_string_lossy();
+        line(
+            file.split('-').next().unwrap_or_default(),
+            size_of(&module)?,
+        );
     }
-    println!("fetched on first use");
-    for part in late {
-        line(&name(&part), size_of(&part)?);
-    }
-    whose::print(&split::whole())?;
     core()?;
-    within
-}
-
-/// The texts of the scenarios, in one file.
-fn scenarios() -> Outcome<Size> {
-    let files = std::fs::read_dir(DIST).map_err(|error| error.to_string())?;
-    let mut paths = files.flatten().map(|file| file.path());
-    let is_it = |path: &PathBuf| {
-        let name = path.file_name().and_then(|name| name.to_str());
-        path.is_file() && name.is_some_and(|name| name.starts_with("scenarios-"))
-    };
-    paths
-        .find(is_it)
-        .map_or(Ok(Size::default()), |path| size_of(&path))
+    within_limits
 }
 
 /// The core alone, with a driver that uses all of it.

@@ -1,8 +1,8 @@
-//! Cuts the page's program: the player, what is fetched on first use (`web/src/rooms/lazy.rs`),
-//! and the languages that are not built in (`web/src/app/language.rs`).
+//! Splits the playground into a main module and the modules that it loads on demand.
 //!
-//! The linker leaves its notes in the program, from which `wasm-split-cli` sees
-//! what can be reached from where. wasm-bindgen then does its work on the first part.
+//! The split points are declared in `web/` with `#[wasm_split]`. `wasm-split-cli` uses the
+//! linker's relocations to find the code that is reachable only from each of them. Then
+//! wasm-bindgen processes the main module.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::{Path, PathBuf};
@@ -13,27 +13,27 @@ use crate::page::{DIST, NAME};
 use crate::run::run;
 use crate::tools;
 
-/// What `-C link-arg` must say for the program to be cut.
+/// Linker flag that keeps the relocations.
 pub(crate) const LINK: &str = " -Clink-arg=--emit-relocs";
-/// The feature of the page with which there is a place to cut at.
+/// Feature of `raftworks-web` that enables the split points.
 pub(crate) const FEATURE: &str = "split";
-/// Where the parts lie before they are published.
+/// Intermediate output folder.
 const PARTS: &str = "target/split";
-/// What fetches the lazy part.
-pub(crate) const LOADER: &str = "__wasm_split.js";
-/// How the names of the lazy parts begin.
-const LAZY: [&str; 3] = ["split_", "chunk_", "rest-"];
+/// Generated script that loads the lazy modules.
+const LOADER: &str = "__wasm_split.js";
+/// File name prefixes of the lazy modules.
+const LAZY: [&str; 2] = ["split_", "chunk_"];
 
-/// The program as the compiler leaves it.
-pub(crate) fn whole() -> PathBuf {
+/// Path of the compiler's output.
+fn whole() -> PathBuf {
     let name = format!("target/{}/page/{NAME}.wasm", tools::WASM);
     PathBuf::from(name)
 }
 
-/// Puts the parts into the place of the whole that Trunk published.
+/// Replaces Trunk's single module in `dist/` with the split modules.
 pub(crate) fn cut(tools: &tools::Tools) -> Outcome {
     let parts = Path::new(PARTS);
-    // Nothing may be left of another cut.
+    // Remove the output of earlier builds.
     let _ = std::fs::remove_dir_all(parts);
     run(Command::new("wasm-split-cli")
         .arg(whole())
@@ -50,11 +50,11 @@ pub(crate) fn cut(tools: &tools::Tools) -> Outcome {
         ])
         .args(["--out-dir", DIST])
         .env("PATH", &tools.path))?;
-    publish(parts).map_err(|error| format!("the parts of the program: {error}"))
+    publish(parts).map_err(|error| format!("cannot copy the lazy modules: {error}"))
 }
 
-/// Each lazy part carries a hash of itself in its name: a page that was opened
-/// before an update must not go on with a part of another program.
+/// Copies the lazy modules under names that contain their hash, so that a tab opened before
+/// an update never loads a module of another build.
 fn publish(parts: &Path) -> std::io::Result<()> {
     for old in lazy_parts(Path::new(DIST))? {
         std::fs::remove_file(old)?;
@@ -71,14 +71,14 @@ fn publish(parts: &Path) -> std::io::Result<()> {
     std::fs::write(folder.join(LOADER), loader)
 }
 
-/// A name for these bytes alone.
-pub(crate) fn hashed(name: &str, bytes: &[u8]) -> String {
+/// Appends a content hash to a name.
+fn hashed(name: &str, bytes: &[u8]) -> String {
     let mut hasher = DefaultHasher::new();
     bytes.hash(&mut hasher);
     format!("{name}-{:016x}", hasher.finish())
 }
 
-/// The parts in a folder that are fetched later.
+/// Lists the lazy modules in a folder.
 pub(crate) fn lazy_parts(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
     let files = std::fs::read_dir(folder)?;
     let paths = files.filter_map(|file| Some(file.ok()?.path()));

@@ -1,5 +1,5 @@
-//! Everything that CI runs, in steps: two groups side by side, then the browsers, and
-//! meanwhile what nobody waits for.
+//! The test suite as a list of steps. It runs in two phases, each with a foreground and a
+//! background lane so that both CPU cores are busy.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -7,109 +7,117 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use crate::run::{cargo, run as run_command};
-use crate::{Outcome, bench, browsers, check, page, site, size, tools};
+use crate::{Outcome, bench, browsers, check, package, page, release, site, size, tools};
 
-/// One of the things that are run, one after the other.
+/// One step of the test suite or the campaign.
 #[derive(Clone, Copy)]
 pub(crate) struct Step {
-    /// What it is chosen by.
+    /// Name for `--only`.
     pub(crate) name: &'static str,
-    /// What it says about the project.
+    /// One-line description.
     pub(crate) what: &'static str,
-    /// Does it.
     pub(crate) run: fn() -> Outcome,
 }
 
-/// Lints and native tests.
-const FIRST: [Step; 4] = [
-    Step {
-        name: "check",
-        what: "format, lints, documentation, versions, tidiness",
-        run: check::all,
-    },
-    Step {
-        name: "native",
-        what: "core, simulator, scenarios, command line and view-models",
-        run: native,
-    },
-    Step {
-        name: "core",
-        what: "the core as other people's programs have it: no rule can be switched off",
-        run: core,
-    },
-    Step {
-        name: "no-std",
-        what: "the core without a standard library, for two targets",
-        run: no_std,
-    },
+const fn step(name: &'static str, what: &'static str, run: fn() -> Outcome) -> Step {
+    Step { name, what, run }
+}
+
+/// First phase, foreground.
+const NATIVE: &[Step] = &[
+    step(
+        "check",
+        "formatting, lints and repository hygiene",
+        check::all,
+    ),
+    step("native", "native tests of all crates", native),
 ];
 
-/// It uses one core most of the time, and runs at the same time as [`FIRST`].
-const BESIDE: [Step; 1] = [Step {
-    name: "build",
-    what: "the page as it is published, and what it may weigh",
-    run: || page::build().and_then(|()| size::check()),
-}];
+/// First phase, background: link-time optimization uses only one core.
+const BUILD: &[Step] = &[step(
+    "build",
+    "optimized playground and its size limits",
+    build,
+)];
 
-/// No other step needs these: they get the time that browsers leave unused while they wait.
-const MEANWHILE: [Step; 2] = [
-    Step {
-        name: "benchmarks",
-        what: "everything that measures is compiled, and nothing is measured",
-        run: bench::compile,
-    },
-    Step {
-        name: "release",
-        what: "digests of an optimized build, equal to those of every other",
-        run: release,
-    },
+/// Second phase, foreground. These need the results of the first phase.
+const BROWSER: &[Step] = &[
+    step(
+        "site",
+        "book, API documentation and npm tarball, with all links",
+        site,
+    ),
+    step("end-to-end", "end-to-end tests in Chromium", chromium),
 ];
 
-/// Steps that need the results of [`FIRST`] and [`BESIDE`].
-const LAST: [Step; 7] = [
-    Step {
-        name: "site",
-        what: "the book and the documentation of the crates beside it, with every link",
-        run: site,
-    },
-    Step {
-        name: "wasm",
-        what: "the page's parts in Chromium, digests equal the native ones",
-        run: wasm,
-    },
-    Step {
-        name: "end-to-end",
-        what: "what a newcomer does, in Chromium, by mouse, touch and keyboard",
-        run: chromium,
-    },
-    Step {
-        name: "views",
-        what: "every view of the page, for everyone: axe, and the size of targets",
-        run: views,
-    },
-    Step {
-        name: "wasm-firefox",
-        what: "the page's parts in Firefox",
-        run: wasm_firefox,
-    },
-    Step {
-        name: "firefox",
-        what: "what a newcomer does, in Firefox",
-        run: firefox,
-    },
-    Step {
-        name: "webkit",
-        what: "the same in WebKit, as far as its driver goes",
-        run: webkit,
-    },
+/// Second phase, background: mostly compiling, while the browser tests mostly wait.
+const WASM: &[Step] = &[
+    step("wasm", "wasm-bindgen-test in Chromium", wasm),
+    step("wasm-firefox", "wasm-bindgen-test in Firefox", wasm_firefox),
 ];
 
-/// Runs the steps of CI whose name contains `only`.
-pub(crate) fn run(only: Option<&str>, list: bool) -> Outcome {
-    let all = [&FIRST[..], &BESIDE, &LAST, &MEANWHILE].concat();
-    if list || only.is_some() {
-        return run_steps("test", &all, only, list);
+/// Added to the second phase's foreground by `--full`.
+const FULL_BROWSER: &[Step] = &[
+    step(
+        "views",
+        "accessibility of every view: axe, contrast and target sizes",
+        views,
+    ),
+    step(
+        "package",
+        "the npm tarball in TypeScript, Node and a React app",
+        package::test,
+    ),
+    step("firefox", "end-to-end tests in Firefox", firefox),
+    step("webkit", "end-to-end tests in WebKit", webkit),
+];
+
+/// Added to the second phase's background by `--full`.
+const FULL_BUILDS: &[Step] = &[
+    step("docs", "API documentation without warnings", check::docs),
+    step(
+        "core",
+        "tests of the packaged core, without the ablation feature",
+        core,
+    ),
+    step(
+        "no-std",
+        "the core on two targets without a standard library",
+        no_std,
+    ),
+    step(
+        "workflows",
+        "the GitHub workflows pass actionlint",
+        release::lint_workflows,
+    ),
+    step(
+        "crates",
+        "every published crate builds from its package",
+        release::package_crates,
+    ),
+    step("benchmarks", "the benchmarks compile", bench::compile),
+    step(
+        "release",
+        "an optimized build has the same digests",
+        release,
+    ),
+];
+
+/// Runs the default or the full suite, or the steps whose name contains `only`.
+pub(crate) fn run(full: bool, only: Option<&str>, list: bool) -> Outcome {
+    let default = [NATIVE, BUILD, BROWSER, WASM].concat();
+    let extra = [FULL_BROWSER, FULL_BUILDS].concat();
+    if list {
+        run_steps("test", &default, None, true)?;
+        println!("\nWith --full:");
+        return run_steps("test", &extra, None, true);
     }
+    if only.is_some() {
+        return run_steps("test", &[default, extra].concat(), only, false);
+    }
+    let if_full = |steps: &'static [Step]| if full { steps } else { &[] };
+    let foreground = [BROWSER, if_full(FULL_BROWSER)].concat();
+    let background = [WASM, if_full(FULL_BUILDS)].concat();
     // Both sides need it, and only one rustup may install at a time.
     tools::rustup("target", tools::WASM, "the page is compiled to WebAssembly")?;
     let xtask = std::env::current_exe().map_err(|error| error.to_string())?;
@@ -133,9 +141,10 @@ pub(crate) fn run(only: Option<&str>, list: bool) -> Outcome {
             }
         })
     };
-    side_by_side(&FIRST, &BESIDE, true)?;
-    side_by_side(&LAST, &MEANWHILE, false)?;
-    println!("\nxtask: {} passed, 0 failed", all.len());
+    side_by_side(NATIVE, BUILD, true)?;
+    side_by_side(&foreground, &background, false)?;
+    let steps = NATIVE.len() + BUILD.len() + foreground.len() + background.len();
+    println!("\nxtask: {steps} passed, 0 failed");
     Ok(())
 }
 
@@ -189,6 +198,11 @@ pub(crate) fn run_steps(command: &str, all: &[Step], only: Option<&str>, list: b
         };
     }
     steps.into_iter().try_for_each(|step| take(command, step))
+}
+
+fn build() -> Outcome {
+    page::build()?;
+    size::check()
 }
 
 fn native() -> Outcome {
@@ -255,7 +269,7 @@ fn release() -> Outcome {
 /// With the command line that the tests were run with: to build another one takes minutes.
 fn site() -> Outcome {
     run_command(&mut cargo(&["test", "--workspace", "--quiet", "--no-run"]))?;
-    site::build(true, Some("target/debug/raftworks mdbook"))
+    site::build(true, None, Some("target/debug/raftworks mdbook"))
 }
 
 fn wasm() -> Outcome {
@@ -312,7 +326,9 @@ fn webkit() -> Outcome {
 fn in_browser(name: &str, variable: &str, driver: PathBuf) -> Outcome {
     let mut command = cargo(&["run", "--quiet", "--package", "e2e", "--"]);
     command.args(["test", "--browser", name]);
-    command.env("AXE", tools::axe()?);
+    command
+        .env("AXE", tools::axe()?)
+        .env("PATH", tools::mdbook()?);
     run_command(command.env(variable, driver))
 }
 
@@ -323,5 +339,7 @@ fn views() -> Outcome {
 fn in_chromium(words: &[&str]) -> Outcome {
     let mut command = page::end_to_end(words)?;
     command.envs(browsers::headless_shell().map(|shell| ("CHROMIUM", shell)));
+    // One test builds a book.
+    command.env("PATH", tools::mdbook()?);
     run_command(command.env("AXE", tools::axe()?))
 }

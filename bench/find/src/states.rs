@@ -24,7 +24,7 @@ fn uniform() -> impl Chooser<Bounds, State = Dice> {
     UniformChooser
 }
 
-/// The rooms of `cargo xtask explore`: whoever looks for a mistake does not know which
+/// The rooms of `cargo xtask model-check`: whoever looks for a mistake does not know which
 /// of them shows it.
 fn all_bounds() -> impl Iterator<Item = Bounds> {
     let bounds = rooms().into_iter().map(|room| room.bounds);
