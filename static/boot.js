@@ -1,9 +1,8 @@
-// Starts the page: loads the program and says honestly when that fails. It is
-// the only script besides the guard, since the content policy allows no inline
-// script. Nothing here knows anything about Raft.
+// Downloads and starts the WebAssembly module, and reports failures. It is a separate file
+// because the Content Security Policy forbids inline scripts.
 
-// The language as the program will choose it: the address's, or the browser's first.
-const asked = new URLSearchParams(location.search);
+// The language that the module will choose: from the URL, or else the browser's preference.
+const asked = new URLSearchParams(document.documentElement.dataset.query ?? location.search);
 const codes = [asked.get("lang"), ...(navigator.languages ?? [])];
 const known = codes.map((code) => code?.split("-")[0].toLowerCase()).filter((code) => code === "en" || code === "de");
 const german = known[0] === "de";
@@ -20,15 +19,14 @@ if (german) {
 }
 
 const isPage = document.getElementById("app")?.dataset.mode === "page";
-const isElsewhere = document.documentElement.dataset.opens === "elsewhere";
 
-// Whoever asks for the search before the program is there finds what they typed in it.
+// Search text that is typed before the module has loaded is handed over once it has.
 let typed = "";
 const keepTyped = (event) => {
   if (!event.isTrusted || event.key.length !== 1 || event.ctrlKey || event.metaKey || event.altKey) return;
   if (typed || event.key === "/") typed += event.key;
 };
-// A key that was taken is no longer the browser's.
+// Dispatches a key press, and returns whether the playground handled it.
 const take = (key) =>
   !document.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
 const handOver = () => {
@@ -41,6 +39,22 @@ if (isPage) {
   addEventListener("raftworks:ready", handOver, { once: true });
 }
 
+// Downloads the main module. Network and server errors are retried with exponential backoff.
+async function download() {
+  const url = new URL("raftworks-web_bg.wasm", import.meta.url);
+  for (let delayMs = 500; ; delayMs = Math.min(delayMs * 2, 4000)) {
+    const response = await fetch(url).catch(() => null);
+    if (response?.status >= 400 && response.status < 500) throw new Error(`${url}: HTTP ${response.status}`);
+    const bytes = response?.ok && (await response.arrayBuffer().catch(() => null));
+    if (bytes) return bytes;
+    say(
+      "The simulator could not be loaded: the connection seems to be gone. Retrying…",
+      "Der Simulator ließ sich nicht laden: Die Verbindung scheint unterbrochen zu sein. Neuer Versuch läuft …",
+    );
+    await new Promise((resolve) => setTimeout(resolve, delayMs));
+  }
+}
+
 async function boot() {
   if (typeof WebAssembly !== "object") {
     say(
@@ -50,20 +64,11 @@ async function boot() {
     return;
   }
   try {
-    const first = fetch(new URL("raftworks-web_bg.wasm", import.meta.url));
-    const program = await import("./raftworks-web.js");
-    // In English, the first chapter needs nothing else. What is kept for visits without a connection
-    // is there at once, but not for a program that stands still for it.
-    const { fetchStyles, prepareRest, prepareScenario, prepareScenarios } = await import("./rest.js");
-    const needsAll = german || isElsewhere || (isPage && navigator.serviceWorker?.controller);
-    const scenario = !isPage && asked.get("scenario");
-    await Promise.allSettled(
-      needsAll ? [prepareRest(), prepareScenarios()] : [scenario && prepareScenario(scenario)],
-    );
-    await program.default({ module_or_path: first });
-    fetchStyles();
+    const [bytes, program] = await Promise.all([download(), import("./raftworks-web.js")]);
+    await program.default({ module_or_path: bytes });
   } catch (error) {
-    // A panic is the guard's business; anything else is a failure to load.
+    // The guard reports panics. Browsers do not retry a failed import, so that takes a reload.
+    if (isPage) addEventListener("online", () => location.reload(), { once: true });
     if (!window.raftworksGuard?.isDown()) {
       say(
         "The simulator could not be loaded. Check the connection and reload the page.",
@@ -75,9 +80,8 @@ async function boot() {
   await keep();
 }
 
-// Keeps the page's files, so that the next visit needs no connection; never in
-// somebody else's page. A newer version that was found is told that this one has
-// loaded, and answers from the next visit on.
+// Registers the service worker, which makes the playground (but not embeds) work offline.
+// A newer version takes over only after this one has loaded, and serves the next visit.
 async function keep() {
   if (!isPage || window !== window.top || !navigator.serviceWorker) return;
   try {

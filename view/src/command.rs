@@ -41,6 +41,8 @@ pub enum Command {
     Theme,
     /// The next language.
     Language,
+    /// Open the book.
+    Docs,
     /// Save the picture as a file.
     Save(Subject, File),
     /// Write something, by a form.
@@ -223,6 +225,7 @@ pub fn always() -> Vec<Offer> {
         ),
         does(&words.theme, "", Command::Theme),
         does(&words.language, "", Command::Language),
+        does(&words.docs, "", Command::Docs),
         page(&words.help, "?", Change::Open(Dialog::Help)),
     ]
 }

@@ -11,7 +11,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use form_urlencoded::{Serializer, parse};
-use raftworks_sim::run::renumber;
+use raftworks_sim::run::{MAX_RENUMBERED, renumber};
 use raftworks_sim::scenario::{ParseError, parse_run_action};
 use raftworks_sim::{Run, RunAction, Scenario};
 
@@ -104,17 +104,22 @@ impl Link {
         made.map(|made| made.engine.as_str())
     }
 
-    /// The run that it says, at its moment.
+    /// Replays the run up to the linked event, which can take seconds.
     pub fn run(&self) -> Result<Run, LinkError> {
+        let mut run = self.unplayed_run()?;
+        run.seek(self.moment);
+        Ok(run)
+    }
+
+    /// Returns the run before its first event.
+    pub fn unplayed_run(&self) -> Result<Run, LinkError> {
         let text = match &self.source {
             Source::Shipped(key) => scenarios::find(key).map_or("", |file| file.text()),
             Source::Text(text) => text,
         };
         let scenario = Scenario::parse(text).map_err(LinkError::BadText)?;
         let run = Run::replay(Arc::new(scenario), self.seed, self.actions.clone());
-        let mut run = run.with_outline();
-        run.seek(self.moment);
-        Ok(run)
+        Ok(run.with_outline())
     }
 }
 
@@ -171,6 +176,10 @@ pub enum Wanted {
     NumberLike(&'static str),
     /// A time from this one to that one, in microseconds.
     TimeBetween(u64, u64),
+    /// A time later than this one, in microseconds.
+    TimeAfter(u64),
+    /// A time, or the first words of a caption.
+    TimeOrCaption,
     /// One of these.
     OneOf(&'static str),
     /// Actions in the order of their events.
@@ -248,7 +257,16 @@ pub fn decode(fragment: &str) -> Result<Link, LinkError> {
         actions.push(action);
     }
     if version == Some(VERSION_WITHOUT_TEXTS) {
-        moment = renumber(&Arc::new(scenario), seed, &mut actions, moment).min(MAX_MOMENT);
+        let converted = renumber(&Arc::new(scenario), seed, &mut actions, moment);
+        let too_far = || LinkError::BadPart {
+            name: "at".to_owned(),
+            found: actions
+                .last()
+                .map_or(moment, |it| moment.max(it.number))
+                .to_string(),
+            expected: Wanted::NumberBetween(0, MAX_RENUMBERED),
+        };
+        moment = converted.ok_or_else(too_far)?.min(MAX_MOMENT);
     }
     let digest = value(&pairs, "digest").filter(|digest| digest.len() == DIGEST_LETTERS);
     let made = match (value(&pairs, "engine"), digest) {

@@ -1,9 +1,9 @@
-//! `window.raftworks`: what authors and tests can do from JavaScript.
-//! Documented in `docs/json.md`.
+//! `window.raftworks`: the JavaScript API, documented in `docs/javascript-api.md`.
 
 use js_sys::{Array, Error, Object, Reflect};
 use raftworks_sim::report::{ServerReport, ViolationReport};
 use raftworks_sim::scenario::{ParseError, parse_action};
+use raftworks_sim::{Action, EventKind, Time};
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
@@ -16,18 +16,15 @@ use crate::player::Player;
 /// (`static/worker.js`).
 #[wasm_bindgen]
 pub fn work(order: String, tell: js_sys::Function) {
-    let missing = {
-        let tell = tell.clone();
-        yew::Callback::from(move |()| {
-            let _ = tell.call1(&JsValue::NULL, &JsValue::from("nothing"));
-        })
+    let tell = move |news: &str| {
+        let _ = tell.call1(&JsValue::NULL, &JsValue::from(news));
     };
-    let act = move |lazy: crate::rooms::lazy::Lazy| {
-        (lazy.work)(&order, &|news| {
-            let _ = tell.call1(&JsValue::NULL, &JsValue::from(news));
-        });
-    };
-    crate::rooms::lazy::with(act, missing);
+    wasm_bindgen_futures::spawn_local(async move {
+        match crate::rooms::lazy::fetch().await {
+            Some(lazy) => (lazy.work)(&order, &tell),
+            None => tell("nothing"),
+        }
+    });
 }
 
 /// What `raftworks.state()` returns.
@@ -35,9 +32,11 @@ pub fn work(order: String, tell: js_sys::Function) {
 struct State {
     version: u32,
     playing: bool,
+    ended: bool,
     speed: f64,
     event: u64,
     time_us: u64,
+    end_us: Option<u64>,
     events: u64,
     seed: String,
     scenario: String,
@@ -69,7 +68,7 @@ struct ClientState {
     completed: u64,
 }
 
-/// A text that could not be read.
+/// A syntax error, or an action that cannot be performed.
 #[derive(Serialize)]
 struct Refused {
     line: u32,
@@ -125,9 +124,11 @@ fn state(player: &Player) -> State {
         State {
             version: 1,
             playing: head.playing,
+            ended: player.has_ended(),
             speed: head.speed,
             event: run.moment(),
             time_us: head.time_us,
+            end_us: player.clip().end_us,
             events: run.frontier(),
             seed: run.seed().to_string(),
             scenario,
@@ -168,6 +169,27 @@ fn state(player: &Player) -> State {
     })
 }
 
+/// Performs an action. It is tried on a copy first, so that an impossible action neither enters
+/// the run nor stops the scenario's script.
+fn act(player: &Player, action: Action) -> Result<JsValue, JsValue> {
+    let skipped = player.with(|run, head| {
+        let mut world = run.world().clone();
+        match &world.act(Time(head.time_us), action.clone()).kind {
+            EventKind::Acted { skipped, .. } => skipped.clone(),
+            _ => None,
+        }
+    });
+    if let Some(reason) = skipped {
+        return to_js(&Refused {
+            line: 1,
+            column: 1,
+            message: raftworks_view::words::why_skipped(&reason),
+        });
+    }
+    player.act(action);
+    Ok(JsValue::NULL)
+}
+
 type Method = Box<dyn Fn(&Player, &JsValue) -> Result<JsValue, JsValue>>;
 
 fn methods() -> Vec<(&'static str, Method)> {
@@ -183,12 +205,15 @@ fn methods() -> Vec<(&'static str, Method)> {
         ("state", method(|player, _| to_js(&state(player)))),
         ("play", simple(Player::play)),
         ("pause", simple(Player::pause)),
+        ("toggle", simple(Player::toggle)),
         (
             "act",
-            method(|player, words| {
-                let action = parse_action(&text(words, "the action")?);
-                outcome(action.map(|action| player.act(action)))
-            }),
+            method(
+                |player, words| match parse_action(&text(words, "the action")?) {
+                    Ok(action) => act(player, action),
+                    Err(error) => outcome(Err(error)),
+                },
+            ),
         ),
         (
             "seek",

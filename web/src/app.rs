@@ -4,13 +4,14 @@
 //! reader does is a command that is performed here.
 
 pub(crate) mod address;
+mod embedded;
 mod keys;
 pub(crate) mod language;
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use raftworks_view::command::{Command, File, Move};
-use raftworks_view::embedding::{Controls, Embedding, View};
 use raftworks_view::gate::gate;
 use raftworks_view::labs::{Known, LabView};
 use raftworks_view::pace::{Pace, next_speed};
@@ -26,17 +27,19 @@ use crate::rooms::failure::use_failure;
 use crate::rooms::lazy::{self, Lazy, use_lazy};
 use crate::rooms::learn::{self, Learn};
 use crate::ui::cluster::Cluster;
+use crate::ui::dropped::use_dropped;
 use crate::ui::header::header;
-use crate::ui::icons::{Icon, icon};
 use crate::ui::menu::use_menus;
 use crate::ui::picture::Looks;
 use crate::ui::pointing::use_pointing;
+use crate::ui::status::StatusBar;
 use crate::ui::thumb::Thumb;
 use crate::ui::time::Time;
 use crate::ui::transport::Transport;
 use crate::ui::words::Words;
 use crate::ui::{Ui, use_view};
 use address::use_address;
+use embedded::Embedded;
 use keys::use_keys;
 
 /// Which of the two forms of the page this is.
@@ -73,6 +76,8 @@ impl Reducible for Shown {
 #[component]
 pub fn App(props: &AppProps) -> Html {
     let shown = use_reducer_eq(|| Shown(Rc::new(props.page.clone())));
+    let room = use_memo((), |()| Cell::new(props.page.room));
+    room.set(shown.0.room);
     let run = {
         let (player, change, page) = (
             props.player.clone(),
@@ -80,7 +85,7 @@ pub fn App(props: &AppProps) -> Html {
             Rc::clone(&shown.0),
         );
         use_callback(page, move |command: Command, page| {
-            perform(&player, page, &change, command);
+            perform(&player, page, &room, &change, command);
         })
     };
     let ui = Ui {
@@ -88,14 +93,22 @@ pub fn App(props: &AppProps) -> Html {
         page: Rc::clone(&shown.0),
         run,
     };
-    match &ui.page.embedding {
+    let status = html! { <StatusBar ..ui.clone() /> };
+    let content = match &ui.page.embedding {
         None => html! { <Site ..ui /> },
         Some(embedding) => html! { <Embedded ui={ui.clone()} embedding={embedding.clone()} /> },
-    }
+    };
+    html! { <>{ content }{ status }</> }
 }
 
-/// Does what a reader can do.
-fn perform(player: &Player, page: &Page, change: &UseReducerDispatcher<Shown>, command: Command) {
+/// Performs a command. `open_room` follows the open tab, for commands that finish later.
+fn perform(
+    player: &Player,
+    page: &Page,
+    open_room: &Rc<Cell<Room>>,
+    change: &UseReducerDispatcher<Shown>,
+    command: Command,
+) {
     if page.gate.is_some() && !matches!(command, Command::Page(_)) {
         // It was asked about this moment.
         change.dispatch(Change::Gate(None));
@@ -154,8 +167,15 @@ fn perform(player: &Player, page: &Page, change: &UseReducerDispatcher<Shown>, c
             change.dispatch(Change::Room(room));
         }
         Command::TakeAway(rule) => {
-            let taken = player.clone();
-            with_lazy(player, move |lazy| (lazy.take_away)(&taken, rule));
+            let (taken, open_room) = (player.clone(), Rc::clone(open_room));
+            open_room.set(Room::BreakIt);
+            let disable_rule = move |lazy: Lazy| {
+                // The user may have left during the download.
+                if open_room.get() == Room::BreakIt {
+                    (lazy.take_away)(&taken, rule);
+                }
+            };
+            lazy::with(player, disable_rule, Callback::noop());
             change.dispatch(Change::Room(Room::BreakIt));
         }
         Command::Restart { fresh } => {
@@ -163,6 +183,7 @@ fn perform(player: &Player, page: &Page, change: &UseReducerDispatcher<Shown>, c
             learn::begin(player);
         }
         Command::Branch(id) => player.switch_branch(id),
+        Command::Docs => browser::open_tab(browser::BOOK),
         Command::Theme => browser::next_theme(),
         Command::Language => language::speak(player, words::language().next()),
         Command::Save(subject, file) => save(player, subject, file),
@@ -199,14 +220,8 @@ fn go(player: &Player, page: &Page, to: Move) {
 /// Hands the picture of this moment to the reader as a file.
 fn save(player: &Player, subject: Subject, file: File) {
     let saved = player.clone();
-    with_lazy(player, move |lazy| (lazy.save)(&saved, subject, file));
-}
-
-/// Does something with what is fetched later, or tells that it cannot be fetched.
-fn with_lazy(player: &Player, act: impl FnOnce(Lazy) + 'static) {
-    let player = player.clone();
-    let missing = move |()| player.notify(|| words::page().load_failed.to_owned());
-    lazy::with(act, Callback::from(missing));
+    let save = move |lazy: Lazy| (lazy.save)(&saved, subject, file);
+    lazy::with(player, save, Callback::noop());
 }
 
 /// The whole page.
@@ -217,6 +232,7 @@ fn Site(ui: &Ui) -> Html {
     use_menus();
     use_pointing(player);
     use_application(ui);
+    let dropped = use_dropped(ui);
     let is_not_ring = page.projection != Projection::Ring;
     let fails = use_view(player, ViewPace::Calm, (), |(), run, _| {
         !run.latest().violations().is_empty()
@@ -283,7 +299,7 @@ fn Site(ui: &Ui) -> Html {
                 </main>
             </div>
             if let Some(lazy) = lazy {
-                { (lazy.dialog)(ui) }
+                { (lazy.dialog)(ui, dropped) }
             }
         </div>
     }
@@ -319,58 +335,4 @@ fn use_lab(ui: &Ui, lazy: Option<Lazy>) -> Option<Rc<LabView>> {
         },
     );
     (*view).clone()
-}
-
-/// Properties of [`Embedded`].
-#[derive(PartialEq, Properties)]
-struct EmbeddedProps {
-    ui: Ui,
-    embedding: Embedding,
-}
-
-/// The same player with less room, inside somebody else's page.
-#[component]
-fn Embedded(props: &EmbeddedProps) -> Html {
-    let EmbeddedProps { ui, embedding } = props;
-    let lazy = use_lazy(ui, embedding.views.iter().any(|it| *it != View::Picture));
-    let href = use_view(
-        &ui.player,
-        ViewPace::Calm,
-        ui.player.clone(),
-        |player, _, _| player.link(),
-    );
-    let is_steered = embedding.controls != Controls::None;
-    html! {
-        <div class="room-for-it">
-            <main class={classes!("player", "embed", (!is_steered).then_some("is-watched"))}>
-                if let Some(lazy) = lazy.filter(|_| embedding.views == [View::Worlds]) {
-                    { (lazy.worlds)(ui) }
-                } else {
-                    <Words ui={ui.clone()} />
-                    <div class="views">{ for embedding.views.iter().map(|it| draw(ui, *it, lazy)) }</div>
-                }
-                if is_steered {
-                    <Transport ..ui.clone() />
-                    <Time ui={ui.clone()} />
-                    <a class="out" data-part="open-page" href={(*href).clone()} target="_blank" rel="noopener">{ words::NAME }{ icon(Icon::Out) }</a>
-                }
-            </main>
-        </div>
-    }
-}
-
-/// One view of an embed; most are fetched first.
-fn draw(ui: &Ui, view: View, lazy: Option<Lazy>) -> Html {
-    let with = |change| Ui {
-        page: Rc::new(ui.page.after(&change)),
-        ..ui.clone()
-    };
-    match (view, lazy) {
-        (View::Picture, _) => html! { <Cluster ui={ui.clone()} /> },
-        (View::Sequence, Some(lazy)) => {
-            (lazy.projection)(&with(Change::Projection(Projection::Sequence)))
-        }
-        (View::Panel(panel), Some(lazy)) => (lazy.panel)(&with(Change::Panel(panel))),
-        (View::Worlds, _) | (_, None) => Html::default(),
-    }
 }

@@ -2,8 +2,6 @@
 //! they are dropped.
 
 mod focus;
-#[cfg(feature = "split")]
-pub mod rest;
 mod storage;
 mod turns;
 mod workers;
@@ -29,8 +27,11 @@ pub use gloo_events::EventListener as Listener;
 pub use storage::{
     BRANCHES, CHAPTER, UNDONE, forget, load, load_for_session, store, store_for_session,
 };
-pub use turns::{Timer, Turns, soon};
+pub use turns::{Timer, Turns, sleep, soon};
 pub use workers::Workers;
+
+/// URL of the book, relative to the playground.
+pub const BOOK: &str = "book/index.html";
 
 /// The window, when there is one: native tests have none.
 pub fn window() -> Option<Window> {
@@ -77,15 +78,21 @@ pub fn now_ms() -> f64 {
     performance.map_or(0.0, |performance| performance.now())
 }
 
-/// The fragment of the address, without `#`.
+/// Reads an attribute of `<html>`.
+fn root_attribute(name: &str) -> Option<String> {
+    document()?.document_element()?.get_attribute(name)
+}
+
+/// Returns the URL's fragment, without `#`. A `srcdoc` frame has no URL, so the element passes
+/// the fragment in `data-fragment`.
 pub fn fragment() -> String {
-    let hash = window().and_then(|window| window.location().hash().ok());
+    let hash = root_attribute("data-fragment").or_else(|| window()?.location().hash().ok());
     hash.unwrap_or_default().trim_start_matches('#').to_owned()
 }
 
-/// The query of the address, without `?`.
+/// Returns the URL's query, without `?`. In a `srcdoc` frame it is in `data-query`.
 pub fn query() -> String {
-    let search = window().and_then(|window| window.location().search().ok());
+    let search = root_attribute("data-query").or_else(|| window()?.location().search().ok());
     let search = search.unwrap_or_default();
     search.trim_start_matches('?').to_owned()
 }
@@ -131,20 +138,31 @@ pub fn set_language(code: &str, title: &str) {
     }
 }
 
-/// The address of the whole page with this fragment, also from inside an embed. The
-/// language goes along if it was chosen.
+/// Returns the playground's URL with this fragment and the language, if one was chosen.
+///
+/// `embed.html` names the playground in `data-playground`. If that is empty, no playground is
+/// hosted and the result is only the fragment.
 pub fn address_with(fragment: &str) -> String {
-    let Some(location) = window().map(|window| window.location()) else {
+    let Some(base) = document().and_then(|document| document.base_uri().ok().flatten()) else {
         return String::new();
     };
-    let origin = location.origin().unwrap_or_default();
-    let path = location.pathname().unwrap_or_default();
-    let path = path.replace("embed.html", "index.html");
+    let playground = root_attribute("data-playground");
+    let url = Url::new_with_base(playground.as_deref().unwrap_or_default(), &base).ok();
+    let Some(url) = url.filter(|_| playground.as_deref() != Some("")) else {
+        return format!("#{fragment}");
+    };
     let query = match raftworks_view::link::language(&query()) {
         Some(language) => format!("?lang={}", language.code()),
         None => String::new(),
     };
-    format!("{origin}{path}{query}#{fragment}")
+    format!("{}{}{query}#{fragment}", url.origin(), url.pathname())
+}
+
+/// Opens a URL in a new browser tab.
+pub fn open_tab(url: &str) {
+    if let Some(window) = window() {
+        let _ = window.open_with_url_and_target_and_features(url, "_blank", "noopener");
+    }
 }
 
 fn media(query: &str) -> Option<web_sys::MediaQueryList> {
@@ -438,16 +456,6 @@ fn save(name: &str, blob: &Blob) {
     }
     // The download has begun; the browser keeps what it needs.
     let _ = Url::revoke_object_url(&url);
-}
-
-/// Goes on when the page has done other things.
-pub async fn rest() {
-    let promise = js_sys::Promise::new(&mut |done, _| {
-        if let Some(window) = window() {
-            let _ = window.set_timeout_with_callback(&done);
-        }
-    });
-    let _ = wasm_bindgen_futures::JsFuture::from(promise).await;
 }
 
 /// A part of a file.

@@ -28,8 +28,6 @@ use raftworks_view::{link, words};
 /// Starts the page in the element `#app` of the document.
 pub fn start() {
     yew::set_custom_panic_hook(Box::new(browser::report_panic));
-    #[cfg(feature = "split")]
-    browser::rest::bring_scenarios();
     let Some(root) = browser::document().and_then(|document| document.get_element_by_id("app"))
     else {
         return;
@@ -39,8 +37,8 @@ pub fn start() {
     } else {
         Mode::Page
     };
-    language::begin(mode, move || {
-        let player = Player::new();
+    let player = Player::new();
+    language::begin(mode, &player.clone(), move || {
         let page = match open_first(mode, &player) {
             Ok(page) => page,
             Err(reason) => return browser::refuse(&root, &reason),
@@ -52,9 +50,7 @@ pub fn start() {
         root.set_inner_html("");
         mount(root, player.clone(), page);
         player.start();
-        api::publish(&player);
-        #[cfg(feature = "split")]
-        browser::rest::fetch();
+        player.after_replay(api::publish);
     });
 }
 
@@ -76,7 +72,8 @@ fn open_first(mode: Mode, player: &Player) -> Result<Page, String> {
         let embed = link::decode_embed(&browser::query(), &fragment)
             .map_err(|error| words::embed_refused(&error))?;
         player.open_embed(&embed);
-        player.set_playing(embed.autoplay && !browser::prefers_reduced_motion());
+        let autoplay = embed.autoplay && !browser::prefers_reduced_motion();
+        player.after_replay(move |player| player.set_playing(autoplay && !player.awaits_answer()));
         return Ok(Page {
             embedding: Some(embed.embedding),
             ..in_room(Room::Explore)

@@ -7,11 +7,14 @@
 //! move.
 
 pub mod branches;
+mod clip;
 mod cues;
+mod downloads;
 mod frames;
 mod interesting;
 mod questions;
 mod reading;
+mod replay;
 mod search;
 mod source;
 mod undo;
@@ -25,7 +28,8 @@ use raftworks_sim::{Run, RunAction, Scenario, Time};
 
 use yew::Callback;
 
-use crate::browser::{self, Frames, InView, Listener};
+use crate::browser::{self, Frames, InView, Listener, Turns};
+pub use downloads::Downloads;
 pub use raftworks_view::Playhead;
 use raftworks_view::link::Source;
 use raftworks_view::pace;
@@ -84,6 +88,12 @@ struct Inner {
     sinks: RefCell<Vec<(u64, FrameSink)>>,
     script_ms: RefCell<VecDeque<f64>>,
     notice: RefCell<Option<Notice>>,
+    downloads: Cell<Downloads>,
+    replay: RefCell<Option<replay::Replay>>,
+    replay_turns: Turns,
+    /// Generation and moment at which the last link opened.
+    linked: Cell<Option<(u64, u64)>>,
+    clipping: RefCell<clip::Clipping>,
     cues: RefCell<cues::Cues>,
     questions: questions::Questions,
     search: search::Search,
@@ -160,6 +170,11 @@ impl Player {
             sinks: RefCell::default(),
             script_ms: RefCell::default(),
             notice: RefCell::default(),
+            downloads: Cell::default(),
+            replay: RefCell::default(),
+            replay_turns: Turns::default(),
+            linked: Cell::default(),
+            clipping: RefCell::default(),
             cues: RefCell::default(),
             questions: questions::Questions::default(),
             search: search::Search::default(),
@@ -286,6 +301,9 @@ impl Player {
 impl Player {
     /// Lets time pass, or stops it.
     pub fn set_playing(&self, playing: bool) {
+        if playing && !self.0.playing.get() && self.is_at_end() {
+            self.start_over();
+        }
         let stopped = self.with(|run, _| run.world().finding().is_some());
         self.0.playing.set(playing && !stopped);
         self.0.last_frame_ms.set(None);
@@ -306,6 +324,7 @@ impl Player {
     /// they are invited to do.
     pub fn toggle(&self) {
         if !self.0.playing.get()
+            && !self.is_at_end()
             && self.with(|run, _| self.0.questions.stop_for_invitation(run.world()))
         {
             return self.just_show();
@@ -341,6 +360,11 @@ impl Player {
 
     /// Goes to this time, and to the last moment before it.
     pub fn seek_time(&self, time_us: u64) {
+        let clip = self.clip();
+        if clip.start_us > 0 && time_us <= clip.start_us {
+            return self.seek_start();
+        }
+        let time_us = time_us.min(clip.end_us.unwrap_or(u64::MAX));
         self.0.run.borrow_mut().seek_time(Time(time_us));
         self.read_anew();
         self.0.time_us.set(time_us as f64);
@@ -367,6 +391,7 @@ impl Player {
         self.0
             .time_us
             .set(if is_there { time_us } else { reached } as f64);
+        self.clamp_to_clip();
         self.read_anew();
         self.touch();
     }
@@ -386,6 +411,7 @@ impl Player {
     fn follow_run(&self) {
         let now = self.0.run.borrow().world().now();
         self.0.time_us.set(now.0 as f64);
+        self.clamp_to_clip();
         self.touch();
     }
 }

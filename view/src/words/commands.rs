@@ -71,6 +71,7 @@ pub struct Commands {
     pub theme: Named,
     pub language: Named,
     pub help: Named,
+    pub docs: Named,
     pub crash: Named,
     pub restart: Named,
     pub wipe: Named,

@@ -17,9 +17,13 @@ pub struct Page {
     pub share: &'static str,
     /// In the language that is not shown, since who looks for it does not read this one.
     pub language: &'static str,
-    /// While what is fetched later is on its way, and when it did not come.
+    /// Status messages while a module downloads, and after a download has failed.
     pub loading: &'static str,
     pub load_failed: &'static str,
+    /// Status message while a link is replayed, with the progress in percent.
+    pub replaying: Text<1>,
+    /// Label of the header's link to the book.
+    pub docs: &'static str,
     pub close: &'static str,
     /// Why a run was stopped.
     pub stopped: Text<1>,

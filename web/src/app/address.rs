@@ -134,7 +134,8 @@ struct Place {
 
 fn write(player: &Player, Place { page, lab_query }: &Place, written: &Rc<RefCell<Written>>) {
     // The room reads first what the address asks.
-    if page.followed.is_some() {
+    // And the URL must keep naming the target of a replay.
+    if page.followed.is_some() || player.replay_progress().is_some() {
         return;
     }
     let link = player.link();

@@ -82,6 +82,7 @@ fn press(ui: &Ui, event: &KeyboardEvent) -> bool {
             browser::typed_ahead();
             browser::close_menus(None);
             ui.player.dismiss();
+            ui.player.cancel_replay();
             change(Change::Back)
         }
         "Enter" if selection != Selection::Nothing => change(Change::Controls(selection)),

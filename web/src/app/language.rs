@@ -24,26 +24,36 @@ pub(crate) fn query_with(query: &str, language: Language) -> String {
     pairs.finish()
 }
 
-/// Begins to speak, and goes on with what is shown.
-pub(crate) fn begin(mode: Mode, show: impl FnOnce() + 'static) {
+/// Loads the initial language, then calls `show`. If the download fails, the page starts in
+/// English and switches when a retry succeeds.
+pub(crate) fn begin(mode: Mode, player: &Player, show: impl FnOnce() + 'static) {
     let first = first(&browser::query(), &browser::preferred_languages());
-    choose_then(first, move || {
+    let player = player.clone();
+    wasm_bindgen_futures::spawn_local(async move {
+        let is_loaded = choose(first).await.is_some();
         announce(mode);
         show();
+        if !is_loaded {
+            switch(mode, &player, first).await;
+        }
     });
 }
 
-/// Speaks another language from now on. Nothing but the words changes.
+/// Switches the language, and records the choice in the URL.
 pub(crate) fn speak(player: &Player, language: Language) {
     let player = player.clone();
-    choose_then(language, move || {
-        if words::language() != language {
-            return player.notify(|| words::page().load_failed.to_owned());
-        }
+    wasm_bindgen_futures::spawn_local(async move {
+        switch(Mode::Page, &player, language).await;
         browser::set_query(&query_with(&browser::query(), language));
-        announce(Mode::Page);
-        player.say_anew();
     });
+}
+
+async fn switch(mode: Mode, player: &Player, language: Language) {
+    player
+        .download(async || choose(language).await, || {})
+        .await;
+    announce(mode);
+    player.say_anew();
 }
 
 /// Tells the document, and the guard, which outlives this instance.
@@ -64,28 +74,17 @@ fn announce(mode: Mode) {
     ]);
 }
 
-/// Chooses a language, and goes on when its words are there.
-#[cfg(not(feature = "split"))]
-fn choose_then(language: Language, then: impl FnOnce() + 'static) {
+/// Makes `language` the current one. Returns `None` if its download failed.
+#[cfg_attr(not(feature = "split"), expect(clippy::unused_async))]
+async fn choose(language: Language) -> Option<()> {
+    #[cfg(feature = "split")]
+    match language {
+        Language::English => words::choose(Language::English),
+        Language::German => words::choose_with(language, fetch_german().await.ok()?),
+    }
+    #[cfg(not(feature = "split"))]
     words::choose(language);
-    then();
-}
-
-/// The same, where only English is built in. A language that could not be fetched is
-/// not chosen.
-#[cfg(feature = "split")]
-fn choose_then(language: Language, then: impl FnOnce() + 'static) {
-    wasm_bindgen_futures::spawn_local(async move {
-        match language {
-            Language::English => words::choose(Language::English),
-            Language::German => {
-                if let Ok(words) = fetch_german().await {
-                    words::choose_with(language, words);
-                }
-            }
-        }
-        then();
-    });
+    Some(())
 }
 
 /// Where the program is cut: German is a download of its own.

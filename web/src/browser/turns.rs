@@ -21,6 +21,16 @@ pub fn soon(task: impl FnOnce() + 'static) {
     });
 }
 
+/// Waits for `ms` milliseconds. With 0, lets the browser render and handle input.
+pub async fn sleep(ms: i32) {
+    let promise = js_sys::Promise::new(&mut |done, _| {
+        if let Some(window) = window() {
+            let _ = window.set_timeout_with_callback_and_timeout_and_arguments_0(&done, ms);
+        }
+    });
+    let _ = wasm_bindgen_futures::JsFuture::from(promise).await;
+}
+
 /// Calls a closure once after some time, unless it is dropped before.
 pub struct Timer {
     id: Option<i32>,

@@ -320,7 +320,7 @@ fn searches(write: &Callback<String>) -> Html {
                         <b>{ title }</b><br /><code>{ line }</code>
                     </button>
                 }) }
-                <p class="quiet">{ words::panels().search_help }{ " " }<a href="event-filter.html" target="_blank" rel="noopener">{ words::panels().all_conditions }</a></p>
+                <p class="quiet">{ words::panels().search_help }{ " " }<a href="book/event-filter.html" target="_blank" rel="noopener">{ words::panels().all_conditions }</a></p>
             </div>
         </details>
     }

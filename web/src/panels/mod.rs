@@ -9,7 +9,6 @@ mod contents;
 mod controls;
 mod diagram;
 mod dialogs;
-mod dropped;
 mod editor;
 mod events;
 mod find;
@@ -61,7 +60,9 @@ const COLUMNS: u64 = 9;
 pub(crate) fn panel(ui: &Ui) -> Html {
     let (player, selection, select) = (ui.player.clone(), ui.page.selection, ui.select());
     match ui.page.panel {
-        Panel::Logs => html! { <Logs {player} {selection} {select} columns={COLUMNS} /> },
+        Panel::Logs => {
+            html! { <Logs {player} {selection} {select} columns={COLUMNS} compresses={ui.page.is_embed()} /> }
+        }
         Panel::Events => html! { <Events {player} {selection} {select} /> },
         Panel::Values => html! { <State {player} {selection} {select} /> },
         Panel::Requests => html! { <Operations {player} {selection} {select} /> },
@@ -99,8 +100,8 @@ pub(crate) fn branch_menu(ui: &Ui) -> Html {
 }
 
 /// The dialog that is open, if one is.
-pub(crate) fn dialog(ui: &Ui) -> Html {
-    html! { <dialogs::Dialogs ..ui.clone() /> }
+pub(crate) fn dialog(ui: &Ui, dropped: Option<web_sys::File>) -> Html {
+    html! { <dialogs::Dialogs ui={ui.clone()} {dropped} /> }
 }
 
 /// The answer to a question of the reader, now.

@@ -5,8 +5,10 @@ use std::sync::Arc;
 use raftworks_sim::scenario::ParseError;
 use raftworks_sim::{Action, EventKind, Run, Scenario, Skipped, Time, World};
 
+use super::replay::Target;
 use super::{Notice, Player};
 use crate::browser;
+use raftworks_view::embedding::Controls;
 use raftworks_view::link::{self, Embed, Link, LinkError, Source};
 use raftworks_view::tree::Tree;
 use raftworks_view::{scenarios, words};
@@ -71,12 +73,7 @@ impl Player {
     }
 
     fn open_moment(&self, link: Link) -> Result<(), LinkError> {
-        let run = link.run()?;
-        let after = run.next_time().map_or(u64::MAX, |time| time.0);
-        let time_us = link
-            .time_us
-            .clamp(run.world().now().0, after.max(run.world().now().0));
-        let other = link.differs(&run).map(str::to_owned);
+        let run = link.unplayed_run()?;
         self.0.playing.set(false);
         // Whoever goes back finds their other branches as they left them.
         let mut tree = self.find_branch(&link);
@@ -87,16 +84,36 @@ impl Player {
             tree = true;
         }
         let tree = tree.then(|| self.0.tree.replace(Tree::new("")));
-        self.open(link.source, run);
+        self.open(link.source.clone(), run);
         if let Some(tree) = tree {
             self.0.tree.replace(tree);
         }
-        if let Some(engine) = other {
+        self.replay_to(Target::Moment(link.moment), move |player| {
+            player.arrive_at(&link);
+        });
+        Ok(())
+    }
+
+    /// Completes opening a link, once the run has reached the linked event.
+    fn arrive_at(&self, link: &Link) {
+        let run = self.0.run.borrow();
+        let now = run.world().now().0;
+        let next = run.next_time().map_or(u64::MAX, |time| time.0.max(now));
+        self.0.time_us.set(link.time_us.clamp(now, next) as f64);
+        self.0.linked.set(Some((self.generation(), run.moment())));
+        let other_engine = link.differs(&run).map(str::to_owned);
+        drop(run);
+        if let Some(engine) = other_engine {
             self.notify(move || words::page().made_elsewhere.with([&engine]));
         }
-        self.0.time_us.set(time_us as f64);
         self.read_anew();
-        Ok(())
+    }
+
+    /// Whether the playhead is still where a link put it, at the very time of a caption.
+    pub fn is_at_linked_caption(&self, run: &Run) -> bool {
+        let caption_us = run.world().caption().map(|caption| caption.time.0);
+        self.0.linked.get() == Some((self.generation(), run.moment()))
+            && caption_us == Some(self.head().time_us)
     }
 
     /// Opens a run that was made elsewhere, of a scenario with this text, paused at its
@@ -118,12 +135,26 @@ impl Player {
             self.restart(Some(seed));
         }
         if embed.start > Time(0) {
-            self.seek_time(embed.start.0);
+            self.start_at(embed.start);
         }
+        let settings = embed.clone();
+        self.after_replay(move |player| player.set_clip(&settings));
+        self.set_inviting(embed.embedding.controls == Controls::Full);
         self.set_speed(embed.speed);
         if let Some(theme) = &embed.theme {
             browser::set_theme(Some(theme));
         }
+    }
+
+    /// Seeks to a time that may be far ahead, after any replay that is in progress.
+    fn start_at(&self, time: Time) {
+        self.after_replay(move |player| {
+            player.replay_to(Target::Time(time.0), move |player| {
+                if player.with(|run, _| run.moment()) < super::MAX_EVENTS {
+                    player.seek_time(time.0);
+                }
+            });
+        });
     }
 
     /// Starts the scenario over, with another seed or the same.
@@ -138,6 +169,7 @@ impl Player {
 
     fn open(&self, source: Source, run: Run) {
         debug_assert!(run.outline().is_some(), "views draw the outline");
+        self.cancel_replay();
         let now = run.world().now();
         self.next_generation();
         *self.0.run.borrow_mut() = run;
@@ -145,6 +177,7 @@ impl Player {
         self.0.undone.borrow_mut().clear();
         *self.0.source.borrow_mut() = source;
         *self.0.notice.borrow_mut() = None;
+        self.0.clipping.take();
         self.0.questions.forget();
         self.0.reading.forget();
         self.0.time_us.set(now.0 as f64);

@@ -79,7 +79,7 @@ fn HowLong(ui: &Ui) -> Html {
                     <button type="button" class="plain" data-does="compare" onclick={compare}>{ label }</button>
                     <button type="button" class="plain" data-does="figure-16" onclick={ui.change(Change::Room(Room::Figure16))}>{ words::published().question }</button>
                     <Save name="elections" again={command(experiment.now)} made={Rc::clone(&results) as Rc<dyn Saved>} />
-                    <a class="plain" href="failover.html" target="_blank" rel="noopener">{ words.how }</a>
+                    <a class="plain" href="book/failover.html" target="_blank" rel="noopener">{ words.how }</a>
                 </div>
             </section>
             <section class="picture">

@@ -101,7 +101,7 @@ fn Laboratory(props: &LaboratoryProps) -> Html {
                         { button(ui, main, "pill", lab.waits.is_some()) }
                     }
                     { for lab.others.iter().map(|other| button(ui, other, "plain", false)) }
-                    <a class="plain" href="size-a-cluster.html" target="_blank" rel="noopener">{ words.how }</a>
+                    <a class="plain" href="book/size-a-cluster.html" target="_blank" rel="noopener">{ words.how }</a>
                 </div>
                 if let Some(waits) = &lab.waits {
                     <p class="quiet" role="status">{ waits }</p>

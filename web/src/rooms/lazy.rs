@@ -1,9 +1,7 @@
-//! What the page fetches on first use: panels, dialogs, the sequence of messages, the
-//! comparison of branches, and the answers to “why”.
+//! The lazily loaded module: panels, dialogs, the sequence view, Break it and the labs.
 //!
-//! Nothing of it is in the first picture, so that `cargo xtask build` cuts the program in two
-//! at `fetch` (feature `split`): what can only be reached from there is a download of its own.
-//! Without the feature everything is there at once.
+//! With the `split` feature, `cargo xtask build` moves all code that is reachable only through
+//! [`Lazy`] into a WebAssembly module of its own. Without it, there is nothing to download.
 
 use std::rc::Rc;
 
@@ -17,7 +15,7 @@ use raftworks_view::page::{Change, Page, Room};
 use raftworks_view::picture::film::Subject;
 use raftworks_view::report::{Reporter, report};
 use raftworks_view::why::{AnswerView, questions};
-use raftworks_view::{Playhead, Selection, words};
+use raftworks_view::{Playhead, Selection};
 use yew::prelude::*;
 
 use crate::panels;
@@ -31,8 +29,8 @@ use crate::ui::Ui;
 pub(crate) struct Lazy {
     /// The panel that is open.
     pub(crate) panel: fn(&Ui) -> Html,
-    /// The dialog that is open, if one is.
-    pub(crate) dialog: fn(&Ui) -> Html,
+    /// The open dialog, if any, given the file that was last dropped on the page.
+    pub(crate) dialog: fn(&Ui, Option<web_sys::File>) -> Html,
     /// The cluster drawn in another way than on a ring.
     pub(crate) projection: fn(&Ui) -> Html,
     /// What is selected, in a few lines.
@@ -110,49 +108,46 @@ fn all() -> Lazy {
     }
 }
 
-/// Where the program is cut.
+/// The split point.
 #[cfg(feature = "split")]
 #[wasm_split_helpers::wasm_split(lazy, fallible)]
-fn fetch() -> Result<Lazy, wasm_split_helpers::SplitLoaderError> {
+fn split_point() -> Result<Lazy, wasm_split_helpers::SplitLoaderError> {
     Ok(all())
 }
 
-/// Does something with it as soon as it is there, or else tells that it could not be
-/// fetched. The next time it is tried again.
-#[cfg(feature = "split")]
-pub(crate) fn with(act: impl FnOnce(Lazy) + 'static, missing: Callback<()>) {
+/// Makes one attempt to download the module.
+pub(crate) async fn fetch() -> Option<Lazy> {
+    #[cfg(feature = "split")]
+    return split_point().await.ok();
+    #[cfg(not(feature = "split"))]
+    Some(all())
+}
+
+/// Calls `act` once the module is loaded, and `on_failure` if the first attempt fails.
+pub(crate) fn with(player: &Player, act: impl FnOnce(Lazy) + 'static, on_failure: Callback<()>) {
+    if cfg!(not(feature = "split")) {
+        return act(all());
+    }
+    let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
-        if crate::browser::rest::arrives().await
-            && let Ok(lazy) = fetch().await
-        {
-            act(lazy);
-        } else {
-            missing.emit(());
-        }
+        act(player.download(fetch, move || on_failure.emit(())).await);
     });
 }
 
-/// The same when everything is there.
-#[cfg(not(feature = "split"))]
-pub(crate) fn with(act: impl FnOnce(Lazy) + 'static, _: Callback<()>) {
-    act(all());
-}
-
-/// What is there of it; it is fetched when it is wanted.
+/// Returns the module if it is loaded. The download starts when `wanted` becomes true.
 #[hook]
 pub(crate) fn use_lazy(ui: &Ui, wanted: bool) -> Option<Lazy> {
     let lazy = use_state(|| (!cfg!(feature = "split")).then(all));
     let setter = lazy.setter();
     let (player, run) = (ui.player.clone(), ui.run.clone());
-    use_effect_with((wanted, lazy.is_some()), move |(wanted, there)| {
-        if *wanted && !there {
-            let missing = Callback::from(move |()| {
-                // A dialog that did not come can be opened again, and letters are keys again.
+    use_effect_with((wanted, lazy.is_some()), move |(wanted, is_loaded)| {
+        if *wanted && !is_loaded {
+            let on_failure = Callback::from(move |()| {
+                // A dialog that cannot open would keep swallowing the keyboard.
                 crate::browser::typed_ahead();
                 run.emit(Command::Page(Change::Close));
-                player.notify(|| words::page().load_failed.to_owned());
             });
-            with(move |lazy| setter.set(Some(lazy)), missing);
+            with(&player, move |lazy| setter.set(Some(lazy)), on_failure);
         }
     });
     *lazy

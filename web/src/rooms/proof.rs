@@ -4,6 +4,8 @@
 use raftworks_sim::Protection;
 use raftworks_view::threats::{Threat, claim, follow};
 
+use crate::player::Player;
+
 /// A server that signed two messages of which one must be false.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Conviction {
@@ -33,24 +35,16 @@ fn fetch() -> Result<Find, wasm_split_helpers::SplitLoaderError> {
     Ok(find)
 }
 
-/// Hands over what convicts somebody, as soon as it is there.
-#[cfg(feature = "split")]
-pub(crate) fn convict(threat: Threat, then: impl FnOnce(Conviction) + 'static) {
+/// Loads the signature code, and calls `then` with a proof of equivocation if there is one.
+pub(crate) fn convict(player: &Player, threat: Threat, then: impl FnOnce(Conviction) + 'static) {
+    #[cfg(feature = "split")]
+    let load = async || fetch().await.ok();
+    #[cfg(not(feature = "split"))]
+    let load = async || Some(find as Find);
+    let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
-        if crate::browser::rest::arrives().await
-            && let Ok(find) = fetch().await
-            && let Some(conviction) = find(threat)
-        {
+        if let Some(conviction) = player.download(load, || {}).await(threat) {
             then(conviction);
         }
     });
-}
-
-/// The same when everything is there.
-#[cfg(not(feature = "split"))]
-pub(crate) fn convict(threat: Threat, then: impl FnOnce(Conviction) + 'static) {
-    let find: Find = find;
-    if let Some(conviction) = find(threat) {
-        then(conviction);
-    }
 }

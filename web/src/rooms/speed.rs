@@ -88,7 +88,7 @@ fn HowFast(ui: &Ui) -> Html {
                     if !said.headline.is_empty() {
                         <Save name={FILE} again={experiment.command(&format!("{FILE}.raft"))} made={made(&experiment, &results)} />
                     }
-                    <a class="plain" href="measure.html" target="_blank" rel="noopener">{ words::labs().how }</a>
+                    <a class="plain" href="book/measure.html" target="_blank" rel="noopener">{ words::labs().how }</a>
                 </div>
             </section>
             <section class="picture">

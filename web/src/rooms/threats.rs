@@ -150,12 +150,12 @@ fn Threats(ui: &Ui) -> Html {
             </section>
             <section class="facts lab" data-part="threats">
                 if is_caught {
-                    <Proof key={threat.name()} {threat} />
+                    <Proof key={threat.name()} ui={ui.clone()} {threat} />
                 }
                 <p class="quiet">{ words.legend }</p>
                 <div class="do">
                     <button type="button" class="plain" data-does="all-attacks" aria-expanded={shows_all.to_string()} onclick={toggle}>{ if *shows_all { words.show_few } else { words.show_all } }</button>
-                    <a class="plain" href="threats.html" target="_blank" rel="noopener">{ words::labs().how }</a>
+                    <a class="plain" href="book/threats.html" target="_blank" rel="noopener">{ words::labs().how }</a>
                 </div>
             </section>
             <section class="picture">{ matrix(&shown, &tried, tested, &choose) }</section>
@@ -226,6 +226,7 @@ fn matrix(shown: &[Threat], tried: &Tried, tested: Tested, choose: &Callback<Tes
 
 #[derive(Properties, PartialEq)]
 struct ProofProps {
+    ui: Ui,
     threat: Threat,
 }
 
@@ -236,9 +237,10 @@ fn Proof(props: &ProofProps) -> Html {
     let found = use_state(|| None::<Conviction>);
     let Some(conviction) = &*found else {
         let (threat, found) = (props.threat, found.setter());
+        let player = props.ui.player.clone();
         let onclick = Callback::from(move |_: MouseEvent| {
             let found = found.clone();
-            convict(threat, move |it| found.set(Some(it)));
+            convict(&player, threat, move |it| found.set(Some(it)));
         });
         return html! {
             <div class="do"><button type="button" class="plain" data-does="proof" {onclick}>{ words.evidence }</button></div>

@@ -72,7 +72,7 @@ fn Suitable(ui: &Ui) -> Html {
                     if said.is_some() {
                         <Save name="timeouts" again={experiment.command()} made={Rc::clone(&results) as Rc<dyn Saved>} />
                     }
-                    <a class="plain" href="failover.html#which-timeouts" target="_blank" rel="noopener">{ words::labs().how }</a>
+                    <a class="plain" href="book/election-timeouts.html" target="_blank" rel="noopener">{ words::labs().how }</a>
                 </div>
             </section>
             <section class="picture">

@@ -172,7 +172,7 @@ fn controls(ui: &Ui, view: &WorldsView) -> (Html, Html) {
                 <summary>{ words.verdicts }</summary>
                 { table(&view.verdicts) }
                 { for view.conflicts.iter().map(|conflict| html! { <p class="quiet">{ conflict }</p> }) }
-                <a class="plain" href="crdts.html" target="_blank" rel="noopener">{ words::labs().how }</a>
+                <a class="plain" href="book/crdts.html" target="_blank" rel="noopener">{ words::labs().how }</a>
             </details>
         </section>
     };

@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::Ui;
 use super::icons::{Icon, icon, logo};
 use super::menu::menu;
+use crate::browser;
 
 /// The header.
 pub fn header(ui: &Ui) -> Html {
@@ -28,6 +29,7 @@ pub fn header(ui: &Ui) -> Html {
             words.theme,
             words.language,
             words.help,
+            words.docs,
         ]
     });
     html! {
@@ -38,6 +40,7 @@ pub fn header(ui: &Ui) -> Html {
                 <button type="button" class="find" data-does="find" aria-label={words.find} onclick={ui.change(Change::Open(Dialog::Find))}>
                     { icon(Icon::Find) }<span>{ words.find }</span><kbd aria-hidden="true">{ "/" }</kbd>
                 </button>
+                <a class="docs" href={browser::BOOK} target="_blank" rel="noopener">{ words::page().docs }</a>
                 <button type="button" class="share" data-does="share" onclick={ui.press(Command::Page(Change::Open(Dialog::Share)))}>{ words.share }</button>
                 { menu(ui, "more", words.more, icon(Icon::More), &more) }
             </div>

@@ -4,6 +4,7 @@
 
 mod button;
 pub mod cluster;
+pub mod dropped;
 pub mod header;
 mod hooks;
 pub mod icons;
@@ -13,6 +14,7 @@ mod parts;
 pub mod picture;
 pub mod pointing;
 mod question;
+pub mod status;
 pub mod thumb;
 pub mod time;
 pub mod transport;

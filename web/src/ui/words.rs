@@ -46,8 +46,13 @@ pub fn Words(props: &WordsProps) -> Html {
     let view = use_view(player, Pace::Calm, key, |(player, audience), run, head| {
         let told = (player.notice(), run.world().finding().map(words::finding));
         let header = raftworks_view::header(run);
+        // A link to a caption shows that caption, not the last event of the same instant.
+        let audience = match audience {
+            Audience::Explorer if player.is_at_linked_caption(run) => Audience::Guest,
+            _ => *audience,
+        };
         (
-            narration(run, head, *audience),
+            narration(run, head, audience),
             header,
             player.scenario_key(),
             told,

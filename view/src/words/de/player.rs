@@ -206,6 +206,10 @@ pub(in crate::words) const COMMANDS: Commands = Commands {
     save_logs_png: named("Logs als PNG speichern", "Export Folie"),
     theme: named("Hell oder dunkel", "Farben Nacht"),
     language: named("English", "Englisch Sprache"),
+    docs: named(
+        "Dokumentation (englisch)",
+        "Doku Buch Anleitung Handbuch Installation",
+    ),
     help: named("Tasten und Formen", "Hilfe Legende Kürzel"),
     crash: named("Abstürzen lassen", "Stromausfall aus töten"),
     restart: named("Neu starten", "hochfahren Strom"),

@@ -218,6 +218,7 @@ pub(in crate::words) const COMMANDS: Commands = Commands {
     save_logs_png: named("Save the logs as PNG", "export slide"),
     theme: named("Light or dark", "theme colours night"),
     language: named("Deutsch", "German language"),
+    docs: named("Documentation", "docs book guide reference install"),
     help: named("Keys and shapes", "help legend shortcuts manual"),
     crash: named("Crash", "kill stop power loss down"),
     restart: named("Restart", "start up again power"),

@@ -1,20 +1,22 @@
-//! A file that is dropped anywhere on the page: it is taken for a trace.
+//! Opens a file that is dropped anywhere on the page as a trace.
 
 use gloo_events::EventListenerOptions;
 use wasm_bindgen::JsCast;
 use web_sys::{DragEvent, Event, File};
 use yew::prelude::*;
 
+use super::Ui;
 use crate::browser::{self, Listener};
-use raftworks_view::page::Dialog;
+use raftworks_view::command::Command;
+use raftworks_view::page::{Change, Dialog};
 
-/// The file that was dropped last, for the dialog that is opened then.
+/// Opens the Traces dialog when a file is dropped. Returns the last dropped file.
 #[hook]
-pub(crate) fn use_dropped(open: &Callback<Dialog>) -> Option<File> {
+pub(crate) fn use_dropped(ui: &Ui) -> Option<File> {
     let dropped = use_state_eq(|| None::<File>);
     let set = dropped.setter();
-    use_effect_with(open.clone(), move |open| {
-        let open = open.clone();
+    use_effect_with(ui.run.clone(), move |run| {
+        let open = run.reform(|dialog| Command::Page(Change::Open(dialog)));
         let listeners = ["dragover", "drop"].map(|kind| {
             let (set, open) = (set.clone(), open.clone());
             let options = EventListenerOptions::enable_prevent_default();

@@ -1,0 +1,58 @@
+//! Downloads of lazily loaded modules, retried until they succeed.
+
+use super::Player;
+use crate::browser;
+
+/// Delay before the first retry. It doubles up to [`MAX_RETRY_DELAY_MS`].
+const FIRST_RETRY_DELAY_MS: i32 = 500;
+const MAX_RETRY_DELAY_MS: i32 = 4_000;
+
+/// Numbers of unfinished downloads.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+pub struct Downloads {
+    /// All unfinished downloads.
+    pub pending: u32,
+    /// Those that have failed at least once.
+    pub retrying: u32,
+}
+
+impl Player {
+    /// Returns the unfinished downloads.
+    pub fn downloads(&self) -> Downloads {
+        self.0.downloads.get()
+    }
+
+    /// Calls `fetch` until it succeeds, with exponential backoff. The status bar reports the
+    /// download meanwhile. `on_failure` is called once, if the first attempt fails.
+    pub async fn download<T>(
+        &self,
+        fetch: impl AsyncFn() -> Option<T>,
+        on_failure: impl FnOnce(),
+    ) -> T {
+        self.count_downloads(|it| it.pending += 1);
+        let module = if let Some(module) = fetch().await {
+            module
+        } else {
+            self.count_downloads(|it| it.retrying += 1);
+            on_failure();
+            let mut delay_ms = FIRST_RETRY_DELAY_MS;
+            loop {
+                browser::sleep(delay_ms).await;
+                if let Some(module) = fetch().await {
+                    self.count_downloads(|it| it.retrying -= 1);
+                    break module;
+                }
+                delay_ms = (delay_ms * 2).min(MAX_RETRY_DELAY_MS);
+            }
+        };
+        self.count_downloads(|it| it.pending -= 1);
+        module
+    }
+
+    fn count_downloads(&self, change: impl FnOnce(&mut Downloads)) {
+        let mut downloads = self.0.downloads.get();
+        change(&mut downloads);
+        self.0.downloads.set(downloads);
+        self.touch();
+    }
+}
