@@ -262,6 +262,14 @@ impl<'a> Browser<'a> {
         self.post("/frame", &json!({ "id": id })).map(drop)
     }
 
+    /// Switches to the frame in the shadow root of a `<raft-playground>`.
+    pub(crate) fn player_frame(&self, selector: &str) -> Step {
+        let player = format!("document.querySelector({})", json!(selector));
+        let script = format!("return {player}.shadowRoot.querySelector('iframe')");
+        let frame = self.wait("the player's frame", &script)?;
+        self.post("/frame", &json!({ "id": frame })).map(drop)
+    }
+
     /// A picture of the window.
     pub(crate) fn picture(&self) -> Step<Vec<u8>> {
         decoded(&self.session.get("/screenshot")?)

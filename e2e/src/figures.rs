@@ -1,5 +1,4 @@
-//! The figures that the README promises, measured in a real browser. Nothing
-//! here fails for being slow: it prints ratios to the targets.
+//! Browser benchmarks. They print ratios to their targets and never fail for being slow.
 
 use std::path::Path;
 use std::time::Duration;
@@ -27,8 +26,9 @@ const FAR: &str = "latency 240ms..260ms\\nelection-timeout 2s..4s";
 pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> Step {
     let server = Server::start(dist)?;
     let driver = Driver::start(Kind::Chromium)?;
+    crate::loading_time::print(&driver, dist)?;
     line(
-        "first moving picture, local, cold cache",
+        "first animation, local, cold cache",
         first_picture(&driver, &server)?,
         "ms",
         300.0,
@@ -49,7 +49,7 @@ pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> Step {
     let simulate = "const rates = []; for (let i = 0; i < 8; i++) { raftworks.restart(i); const t = performance.now(); raftworks.seek(100000); rates.push(1e8 / (performance.now() - t)); } return rates.slice(3).sort((a, b) => a - b)[2]";
     let rate = browser.run(simulate)?.as_f64().unwrap_or_default();
     line(
-        "the same in the page, which keeps all of them",
+        "events per second, playground",
         rate,
         "/s",
         1_000_000.0,
@@ -67,7 +67,7 @@ pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> Step {
     browser.run("raftworks.pause()")?;
     browser.press(&["v"])?;
     browser.settle()?;
-    frames(&browser, &five, "5, as a diagram", 4.0)?;
+    frames(&browser, &five, "5 servers, sequence view", 4.0)?;
     diagram(&browser, &five)?;
     // Last, since the memory of a long run is never given back.
     for (events, target_ms) in [(100_000, 16.0), (1_000_000, 50.0)] {
@@ -149,7 +149,7 @@ fn seeks(browser: &Browser<'_>, scenario: &str, events: u64, target_ms: f64) -> 
     }
     let memory = "return import(new URL('raftworks-web.js', location)).then(program => program.default()).then(program => program.memory.buffer.byteLength / 2 ** 20)";
     let memory = browser.run(memory)?.as_f64().unwrap_or_default();
-    println!("memory of the page's program with {events} events: {memory:.0} MiB");
+    println!("WebAssembly memory with {events} events: {memory:.0} MiB");
     Ok(())
 }
 
@@ -187,7 +187,7 @@ fn frames(browser: &Browser<'_>, scenario: &str, what: &str, target_ms: f64) -> 
         0.0 => String::new(),
         crowds => format!(" in {crowds} directions"),
     };
-    println!("{what}: {} messages on their way{drawn}", number(2));
+    println!("{what}: {} messages in flight{drawn}", number(2));
     for (place, name) in [(0, "p50"), (1, "p99")] {
         line(
             &format!("script per frame, {what}, {name}"),

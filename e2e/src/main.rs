@@ -8,7 +8,8 @@ mod browser;
 mod driver;
 mod failure;
 mod figures;
-mod record;
+mod hosts;
+mod loading_time;
 mod server;
 mod session;
 mod shots;
@@ -64,13 +65,7 @@ enum Command {
         #[arg(long, conflicts_with_all = ["into", "filter", "lang", "width"])]
         readme: bool,
     },
-    /// Note what of the program runs until a first visitor's click is answered.
-    Record {
-        /// The file to write.
-        #[arg(long)]
-        into: PathBuf,
-    },
-    /// Measure what the README promises.
+    /// Run the browser benchmarks.
     Figures {
         /// The simulator, built for speed.
         #[arg(long)]
@@ -97,7 +92,6 @@ fn main() -> ExitCode {
             let language = lang.as_deref();
             shots::take(&arguments.dist, into, filter, language, *width)
         }
-        Command::Record { into } => record::write(&arguments.dist, into),
         Command::Figures { stepping } => figures::print(&arguments.dist, stepping.as_deref()),
     };
     match outcome {

@@ -3,12 +3,15 @@
 
 mod book;
 mod editor;
+mod element;
 mod embed;
 mod everyone;
 mod guests;
+mod hostile;
 mod labs;
-mod lazy;
+mod loading;
 mod offline;
+mod origins;
 mod panels;
 mod questions;
 mod recipes;
@@ -24,6 +27,7 @@ use std::time::Instant;
 use crate::browser::{Browser, Look, Step};
 use crate::driver::{Driver, Kind};
 use crate::failure::Failure;
+use crate::hosts::Host;
 use crate::server::Server;
 
 /// How many windows are open at a time: a machine like CI's has two cores.
@@ -44,7 +48,7 @@ pub(crate) struct Test {
 }
 
 /// A test on a laptop.
-const fn test(
+pub(crate) const fn test(
     name: &'static str,
     path: &'static str,
     run: fn(&Browser<'_>, &Server) -> Step,
@@ -60,7 +64,7 @@ const fn test(
 }
 
 /// A test of what is the same in every browser: once is enough.
-const fn once(test: Test) -> Test {
+pub(crate) const fn once(test: Test) -> Test {
     const SAME: &str = "it would tell nothing new";
     Test {
         not_in: &[(Kind::Firefox, SAME), (Kind::Webkit, SAME)],
@@ -69,21 +73,25 @@ const fn once(test: Test) -> Test {
 }
 
 /// All of them, the longest first.
-const TOPICS: [&[Test]; 15] = [
+const TOPICS: &[&[Test]] = &[
     ways::TESTS,
     everyone::TESTS,
     panels::TESTS,
+    hostile::TESTS,
     time::TESTS,
     questions::TESTS,
     editor::TESTS,
     traces::TESTS,
     share::TESTS,
+    element::TESTS,
+    origins::TESTS,
     embed::TESTS,
     guests::TESTS,
     recipes::TESTS,
     offline::TESTS,
     labs::TESTS,
-    lazy::TESTS,
+    loading::TESTS,
+    crate::shots::TESTS,
     book::TESTS,
 ];
 
@@ -95,6 +103,9 @@ fn obstacle(test: &Test, kind: Kind) -> Option<&'static str> {
     }
     if test.name == recipes::NAME && std::env::var_os("RECIPES").is_none() {
         return Some("`cargo xtask campaign --only recipes` builds what it looks at");
+    }
+    if test.name == element::REACT && std::env::var_os("REACT_APP").is_none() {
+        return Some("`cargo xtask test` builds the app and runs this test separately");
     }
     if test.every_view && std::env::var_os("AXE").is_none() {
         return Some("AXE names no axe.min.js; `cargo xtask test` installs it");
@@ -111,7 +122,7 @@ fn obstacle(test: &Test, kind: Kind) -> Option<&'static str> {
 /// Runs the tests whose name contains `filter`, in this browser; those that look at
 /// every view if `views`.
 pub(crate) fn run(dist: &Path, kind: Kind, filter: &str, views: bool) -> Step {
-    let all = TOPICS.into_iter().flatten();
+    let all = TOPICS.iter().copied().flatten();
     let asked = |test: &&Test| {
         let by_name = !filter.is_empty() && !views;
         test.name.contains(filter) && (by_name || test.every_view == views)
@@ -262,11 +273,15 @@ fn perform(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
 
 fn act(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
     browser.go(&server.url(test.path))?;
-    if !["host", "isolated/host", "book"]
-        .iter()
-        .any(|it| test.path.starts_with(it))
+    let (host, path) = Host::of(test.path);
+    if matches!(host, Host::Site | Host::Unprotected)
+        && !["host", "book"].iter().any(|it| path.starts_with(it))
     {
         browser.wait_ready()?;
+    }
+    if matches!(host, Host::Package | Host::Isolated) {
+        let is_defined = "return !!customElements.get('raft-playground')";
+        browser.wait("the element's script", is_defined)?;
     }
     (test.run)(browser, server)
 }

@@ -3,14 +3,98 @@
 use std::path::{Path, PathBuf};
 
 use super::{Test, once, test};
-use crate::browser::{Browser, Step, check};
+use crate::browser::{Browser, Step, check, equal};
 use crate::server::Server;
 
-pub(super) const TESTS: &[Test] = &[once(test(
-    "every_figure_of_the_book_lives",
-    "book/index.html",
-    figures,
-))];
+pub(super) const TESTS: &[Test] = &[
+    once(test(
+        "every_figure_of_the_book_lives",
+        "book/index.html",
+        figures,
+    )),
+    once(test(
+        "the_book_search_finds_helpful_pages",
+        "book/index.html",
+        search,
+    )),
+    once(test(
+        "the_playground_links_to_the_book",
+        "index.html",
+        links,
+    )),
+];
+
+/// Search terms, and the pages of which one must be among the first three results.
+const SEARCHES: [(&str, &[&str]); 6] = [
+    ("install", &["install.html"]),
+    ("download", &["install.html"]),
+    ("split brain", &["glossary.html#split-brain"]),
+    (
+        "timeout",
+        &["election-timeouts.html", "glossary.html#election-timeout"],
+    ),
+    ("pre-vote", &["glossary.html#prevote"]),
+    ("PreVote", &["glossary.html#prevote"]),
+];
+
+fn search(browser: &Browser<'_>, server: &Server) -> Step {
+    for (term, helpful) in SEARCHES {
+        browser.go(&server.url(&format!(
+            "book/index.html?search={}",
+            term.replace(' ', "%20")
+        )))?;
+        let results = "const links = [...document.querySelectorAll('#mdbook-searchresults a')]; return links.length > 0 && links.slice(0, 3).map(it => it.pathname + it.hash).join(' ')";
+        let found = browser.wait("search results", results)?.to_string();
+        let is_helpful = helpful.iter().any(|page| found.contains(page));
+        check(
+            &format!("{term:?} finds one of {helpful:?}, not only {found}"),
+            is_helpful,
+        )?;
+    }
+    browser.errors().map(drop)
+}
+
+fn links(browser: &Browser<'_>, server: &Server) -> Step {
+    browser.run("window.open = (url) => { window.opened = new URL(url, location).href; }")?;
+    browser.press(&["/"])?;
+    browser.wait(
+        "the search",
+        "return document.activeElement.matches('[data-part=find] input')",
+    )?;
+    browser.type_text("book")?;
+    browser.press(&["Enter"])?;
+    let book = server.url("book/index.html").into();
+    equal(
+        "the search opens",
+        &browser.wait("a new tab", "return window.opened")?,
+        &book,
+    )?;
+    equal(
+        "the header links to",
+        browser.run("return document.querySelector('.header .docs').href")?,
+        book,
+    )?;
+    // Every page that the playground's code links to exists.
+    let mut count = 0;
+    for module in std::fs::read_dir(server.folder())
+        .into_iter()
+        .flatten()
+        .flatten()
+    {
+        if module.path().extension().is_some_and(|it| it == "wasm") {
+            let bytes = std::fs::read(module.path()).map_err(|error| error.to_string())?;
+            for rest in String::from_utf8_lossy(&bytes).split("book/").skip(1) {
+                let page = rest.split_once(".html").map(|(page, _)| page);
+                if let Some(page) = page.filter(|page| page.len() < 40) {
+                    let file = server.folder().join(format!("book/{page}.html"));
+                    check(&format!("{} exists", file.display()), file.is_file())?;
+                    count += 1;
+                }
+            }
+        }
+    }
+    check("the playground links to several pages", count > 5)
+}
 
 fn figures(browser: &Browser<'_>, server: &Server) -> Step {
     let mut pages = Vec::new();

@@ -90,12 +90,11 @@ fn offline(browser: &Browser<'_>, server: &Server) -> Step {
             "return getComputedStyle(document.querySelector('.page')).display === 'grid'";
         equal("its style", browser.run(coloured)?, true.into())?;
     }
-    // What the page links to is there as well.
-    let text = browser.run("return fetch('docs.html').then(() => 'there', () => 'not there')")?;
-    equal("what was never kept", text, "not there".into())?;
-    let text = browser
-        .run("return fetch('scenarios.html').then(r => r.text()).then(t => t.length > 1000)")?;
-    equal("the language of scenarios", text, true.into())?;
+    // The lazy module is cached too, but not the book.
+    browser.press(&["?"])?;
+    browser.wait("the help", "return document.querySelector('dialog')?.open")?;
+    let book = browser.run("return fetch('book/index.html').then(() => true, () => false)")?;
+    equal("the book is available", book, false.into())?;
     // The witness of the test, and what was never kept, could not be loaded.
     browser.errors().map(drop)
 }

@@ -1,0 +1,314 @@
+//! Loading: lazy modules, slow and lost connections, and links that take long to replay.
+
+use serde_json::json;
+
+use super::{Test, test};
+use crate::browser::{Browser, Step, check, equal};
+use crate::driver::Kind;
+use crate::server::Server;
+
+pub(super) const TESTS: &[Test] = &[
+    test(
+        "the_lazy_module_loads_on_first_use",
+        "index.html",
+        first_use,
+    ),
+    test(
+        "a_distant_link_replays_in_slices",
+        "index.html",
+        distant_link,
+    ),
+    test(
+        "a_link_to_a_caption_shows_the_caption",
+        "index.html",
+        caption_link,
+    ),
+    test(
+        "a_trace_can_be_dropped_before_the_lazy_module_loads",
+        "index.html",
+        dropped_trace,
+    ),
+    network(
+        "the_first_animation_plays_and_the_main_module_is_retried",
+        "index.html",
+        main_module,
+    ),
+    network(
+        "the_player_responds_while_a_module_downloads",
+        "index.html",
+        slow_module,
+    ),
+    network(
+        "search_text_typed_during_startup_is_kept",
+        "host.html",
+        early_typing,
+    ),
+    network(
+        "a_lost_connection_keeps_the_cluster_and_is_retried",
+        "index.html",
+        lost_connection,
+    ),
+    network(
+        "german_is_retried_after_starting_in_english",
+        "host.html",
+        lost_language,
+    ),
+];
+
+/// A test that delays or blocks requests.
+const fn network(
+    name: &'static str,
+    path: &'static str,
+    run: fn(&Browser<'_>, &Server) -> Step,
+) -> Test {
+    const WHY: &str = "its driver cannot delay or block requests";
+    Test {
+        not_in: &[(Kind::Firefox, WHY), (Kind::Webkit, WHY)],
+        ..test(name, path, run)
+    }
+}
+
+const DIALOG_IS_OPEN: &str = "return document.querySelector('[data-part=dialog]')?.open === true";
+
+/// Whether a file with this in its name has been downloaded.
+fn is_loaded(browser: &Browser<'_>, name: &str) -> Step<bool> {
+    let script = "return performance.getEntriesByType('resource').some(it => it.name.includes(arguments[0]))";
+    Ok(browser.run_with(script, &json!([name]))? == true)
+}
+
+fn is_shown(browser: &Browser<'_>, selector: &str) -> Step<bool> {
+    let script = "return !!document.querySelector(arguments[0])";
+    Ok(browser.run_with(script, &json!([selector]))? == true)
+}
+
+fn wait_for(browser: &Browser<'_>, selector: &str) -> Step {
+    let script = format!("return !!document.querySelector({})", json!(selector));
+    browser.wait(selector, &script).map(drop)
+}
+
+/// Fails all requests that match these patterns, also if the service worker has the files.
+fn block(browser: &Browser<'_>, patterns: &[&str]) -> Step {
+    browser.delay_files(0, true)?;
+    let urls = json!({ "urls": patterns });
+    browser.chromium("Network.setBlockedURLs", &urls).map(drop)
+}
+
+fn visit(browser: &Browser<'_>, server: &Server, path: &str) -> Step {
+    browser.go("about:blank")?;
+    browser.go(&server.url(path))
+}
+
+fn crash_server_3(browser: &Browser<'_>) -> Step {
+    browser.click(".cluster [data-key=server-3] .body")?;
+    browser.click("[data-does=Crash]")?;
+    let is_down = "return !raftworks.state().servers[2].up";
+    browser.wait("the crash", is_down).map(drop)
+}
+
+fn first_use(browser: &Browser<'_>, _: &Server) -> Step {
+    check(
+        "the module is not loaded yet",
+        !is_loaded(browser, "lazy-")?,
+    )?;
+    browser.press(&["?"])?;
+    browser.wait("the help", DIALOG_IS_OPEN)?;
+    check("the module is loaded", is_loaded(browser, "lazy-")?)?;
+    browser.press(&["Escape"])?;
+    browser.wait(
+        "the help to close",
+        "return !document.querySelector('dialog').open",
+    )?;
+    browser.press(&["v"])?;
+    wait_for(browser, "[data-part=diagram] canvas")
+}
+
+fn main_module(browser: &Browser<'_>, server: &Server) -> Step {
+    let headline = "return document.querySelector('.say')?.innerText";
+    let first = browser.run(headline)?;
+    block(browser, &["*_bg.wasm"])?;
+    visit(browser, server, "index.html")?;
+    browser.wait(
+        "a moving message",
+        "const it = document.querySelector('.film.wide .message'); const at = () => it.getBoundingClientRect().x; const x = at(); return new Promise(done => setTimeout(() => done(at() !== x), 200))",
+    )?;
+    equal("the caption", browser.run(headline)?, first)?;
+    let retrying = "return document.getElementById('boot')?.innerText.includes('Retrying')";
+    browser.wait("the error message", retrying)?;
+    // A share link does not show the first chapter's animation.
+    visit(browser, server, "index.html#v=2&scenario=leader-crash")?;
+    browser.wait("no animation", "const it = document.querySelector('.film.wide'); return !!it && getComputedStyle(it).display === 'none'")?;
+    browser.wait("the error message", retrying)?;
+    block(browser, &[])?;
+    browser.wait_ready()?;
+    equal(
+        "the scenario",
+        browser.state()?["scenario"].take(),
+        "leader-crash".into(),
+    )?;
+    browser.errors().map(drop)
+}
+
+/// The download never finishes. A synchronous request would hang this test.
+fn slow_module(browser: &Browser<'_>, _: &Server) -> Step {
+    browser.delay_files(600_000, true)?;
+    browser.click("[data-room=labs]")?;
+    browser.settle()?;
+    check(
+        "the tab is selected",
+        is_shown(browser, "[data-room=labs][aria-current]")?,
+    )?;
+    check(
+        "a loading state is shown",
+        is_shown(browser, "[data-part=loading]")?,
+    )?;
+    browser.click("[data-room=explore]")?;
+    crash_server_3(browser)?;
+    browser.run("raftworks.open('#v=2&scenario=figure-7')")?;
+    equal(
+        "the scenario",
+        browser.state()?["scenario"].take(),
+        "figure-7".into(),
+    )?;
+    check(
+        "the module is still not loaded",
+        !is_loaded(browser, "lazy-")?,
+    )
+}
+
+/// Keys pressed after `/` must become search text, not shortcuts (`c` crashes a server).
+fn early_typing(browser: &Browser<'_>, server: &Server) -> Step {
+    browser.delay_files(1000, true)?;
+    browser.go(&server.url("index.html"))?;
+    browser.press(&["/", "c"])?;
+    let is_early = browser.run("return typeof raftworks !== 'object'")?;
+    equal("the module is not loaded yet", is_early, true.into())?;
+    browser.delay_files(0, false)?;
+    browser.wait(
+        "the search",
+        "return document.querySelector('[data-part=find] input')?.value === 'c'",
+    )?;
+    let up = browser.run("return raftworks.state().servers.every(server => server.up)")?;
+    equal("all servers are up", up, true.into())
+}
+
+fn lost_connection(browser: &Browser<'_>, server: &Server) -> Step {
+    block(browser, &["*split_*.wasm", "*chunk_*.wasm"])?;
+    visit(
+        browser,
+        server,
+        "index.html#v=2&scenario=clean-election&at=100",
+    )?;
+    browser.wait_ready()?;
+    wait_for(browser, "[data-part=download-failed]")?;
+    let message = browser.text("[data-part=download-failed]")?;
+    check(
+        "the message names the connection",
+        message.contains("connection"),
+    )?;
+    // A dialog that cannot open must not keep the keyboard.
+    browser.press(&["?", "Escape"])?;
+    crash_server_3(browser)?;
+    browser.run("raftworks.pause()")?;
+    let digest = browser.run("return raftworks.digest()")?;
+    browser.click("[data-room=labs]")?;
+    block(browser, &[])?;
+    wait_for(browser, ".facts.lab")?;
+    browser.wait(
+        "the message to go",
+        "return !document.querySelector('.status-bar p')",
+    )?;
+    equal("the run", browser.run("return raftworks.digest()")?, digest)?;
+    check(
+        "the console reports the failures",
+        !browser.errors()?.is_empty(),
+    )
+}
+
+fn lost_language(browser: &Browser<'_>, server: &Server) -> Step {
+    block(browser, &["*german-*"])?;
+    visit(browser, server, "index.html?lang=de")?;
+    browser.wait_ready()?;
+    wait_for(browser, "[data-part=download-failed]")?;
+    equal(
+        "the tab",
+        browser.text("[data-room=learn]")?.as_str(),
+        "Learn",
+    )?;
+    block(browser, &[])?;
+    let german = "return document.querySelector('[data-room=learn]').innerText === 'Lernen' && document.documentElement.lang === 'de'";
+    browser.wait("German", german)?;
+    browser.errors().map(drop)
+}
+
+fn distant_link(browser: &Browser<'_>, server: &Server) -> Step {
+    let text = "text=servers%203%0Aat%200s%20every%201us%20write%20x%3D1%0A&seed=1";
+    let link = format!("index.html#v=1&{text}&at=1999999&time=36000000000");
+    visit(browser, server, &link)?;
+    wait_for(browser, "[data-part=replaying]")?;
+    let progress =
+        "return /[1-9]\\d?%/.test(document.querySelector('[data-part=replaying]').innerText)";
+    browser.wait("progress", progress)?;
+    check(
+        "the URL is kept",
+        browser.run("return location.hash.includes('at=1999999')")? == true,
+    )?;
+    browser.press(&["Escape"])?;
+    browser.wait_ready()?;
+    let stopped_at = browser.state()?["event"].as_u64().unwrap_or_default();
+    check("it stopped midway", (1..1_999_999).contains(&stopped_at))?;
+
+    // The same by mouse, for a link that is opened later.
+    browser.run("raftworks.open('#v=2&text=servers+9%0Aclient+pause+0ms&at=2000000')")?;
+    browser.run("return new Promise(done => { const look = () => document.querySelector('[data-does=cancel-replay]') ? done(document.querySelector('[data-does=cancel-replay]').click()) : setTimeout(look); look(); })")?;
+    browser.settle()?;
+    check(
+        "no progress is shown",
+        !is_shown(browser, "[data-part=replaying]")?,
+    )?;
+    check(
+        "it stopped midway",
+        browser.state()?["event"].as_u64() < Some(2_000_000),
+    )?;
+
+    // A replay that completes gives the same run as a direct seek.
+    let direct = "raftworks.open('servers 5\\nclient pause 0ms'); raftworks.seek(60000); return [raftworks.link(), raftworks.digest()]";
+    let direct = browser.run(direct)?;
+    browser.go("about:blank")?;
+    browser.go(direct[0].as_str().unwrap_or_default())?;
+    browser.wait_ready()?;
+    equal(
+        "the digest",
+        &browser.run("return raftworks.digest()")?,
+        &direct[1],
+    )
+}
+
+/// `raftworks link --at CAPTION` points at the last event of the caption's instant.
+fn caption_link(browser: &Browser<'_>, server: &Server) -> Step {
+    let script = "raftworks.open('servers 3\\nat 100ms partition 1 | 2 3\\nat 1s say \"The network is back.\"\\nthen heal'); raftworks.pause(); raftworks.seekTime(1000000); return raftworks.link().split('#')[1]";
+    let fragment = browser.run(script)?;
+    let fragment = fragment.as_str().unwrap_or_default();
+    visit(browser, server, &format!("index.html#{fragment}"))?;
+    browser.wait_ready()?;
+    equal(
+        "the headline",
+        browser.text(".say")?.as_str(),
+        "The network is back.",
+    )?;
+    browser.press(&["Right"])?;
+    let event = "return document.querySelector('.say').innerText !== 'The network is back.'";
+    browser
+        .wait("the next event's own sentence", event)
+        .map(drop)
+}
+
+fn dropped_trace(browser: &Browser<'_>, _: &Server) -> Step {
+    check(
+        "the module is not loaded yet",
+        !is_loaded(browser, "lazy-")?,
+    )?;
+    let drop_file = "const data = new DataTransfer(); data.items.add(new File([arguments[0]], 'a.jsonl')); document.querySelector('.cluster').dispatchEvent(new DragEvent('drop', { bubbles: true, cancelable: true, dataTransfer: data }))";
+    let trace = json!(["{\"server\": 1, \"term\": 1, \"last_index\": 1}\n"]);
+    browser.run_with(drop_file, &trace)?;
+    wait_for(browser, "dialog[open] [data-part=observed]")
+}
