@@ -38,7 +38,7 @@ pub(crate) fn scenarios() -> Vec<String> {
     let files = std::fs::read_dir(folder).expect("the scenarios");
     let mut names: Vec<String> = files
         .map(|file| file.expect("a file").path())
-        .filter(|path| path.is_file())
+        .filter(|path| path.extension().is_some_and(|it| it == "raft"))
         .map(|path| {
             path.file_stem()
                 .expect("a name")

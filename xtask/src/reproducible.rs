@@ -1,0 +1,43 @@
+//! Checks that two clean builds of the playground are identical.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use crate::Outcome;
+use crate::page::DIST;
+use crate::run::{cargo, files_in, run};
+
+/// Builds two clones of the last commit in different folders, and compares the results.
+pub(crate) fn check() -> Outcome {
+    let (first, second) = (build("first")?, build("second-clone")?);
+    let names = first
+        .keys()
+        .chain(second.keys().filter(|it| !first.contains_key(*it)));
+    let different: Vec<_> = names
+        .filter(|it| first.get(*it) != second.get(*it))
+        .collect();
+    if !different.is_empty() {
+        return Err(format!("two clean builds differ in {different:?}"));
+    }
+    println!("Two clean builds are identical: {} files.", first.len());
+    Ok(())
+}
+
+/// Returns the contents of all files that a fresh clone builds.
+fn build(name: &str) -> Outcome<BTreeMap<PathBuf, Vec<u8>>> {
+    let clone = Path::new("target/reproducible").join(name);
+    let _ = std::fs::remove_dir_all(&clone);
+    run(Command::new("git")
+        .args(["clone", "--quiet", "."])
+        .arg(&clone))?;
+    run(cargo(&["xtask", "build"])
+        .current_dir(&clone)
+        .env_remove("CARGO_TARGET_DIR"))?;
+    let dist = clone.join(DIST);
+    let read = |file: PathBuf| {
+        let bytes = std::fs::read(&file).map_err(|error| format!("{}: {error}", file.display()))?;
+        Ok((file.strip_prefix(&dist).unwrap_or(&file).to_owned(), bytes))
+    };
+    files_in(&dist)?.into_iter().map(read).collect()
+}

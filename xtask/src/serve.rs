@@ -1,0 +1,73 @@
+//! `cargo xtask serve`: Trunk's development server, plus the book.
+
+use std::net::TcpListener;
+use std::path::Path;
+use std::process::{Child, Command};
+use std::time::{Duration, SystemTime};
+
+use crate::page::DIST;
+use crate::run::{copy_folder, shown};
+use crate::{Outcome, site, tools};
+
+/// The book is kept here, because Trunk empties `dist/` on every rebuild.
+const BOOK: &str = "target/serve-book";
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Serves the playground until Trunk exits.
+pub(crate) fn run(port: u16, release: bool) -> Outcome {
+    let tools = tools::for_page(false)?;
+    let port = free_port(port)?;
+    let mut command = Command::new("trunk");
+    command.args(["serve", "--port", &port.to_string()]);
+    command.args(release.then_some("--release"));
+    println!("$ {}", shown(&command));
+    let started = SystemTime::now();
+    let trunk = command.env("PATH", tools.path).spawn();
+    let mut trunk = trunk.map_err(|error| format!("cannot run trunk: {error}"))?;
+
+    let index = Path::new(DIST).join("index.html");
+    let is_built = || {
+        index
+            .metadata()
+            .and_then(|it| it.modified())
+            .is_ok_and(|it| it > started)
+    };
+    while !is_built() {
+        if !is_still_running(&mut trunk)? {
+            return Ok(());
+        }
+    }
+    let url = format!("http://127.0.0.1:{port}/");
+    println!("\nThe playground is at {url} (reload it after a change; Ctrl+C stops the server).");
+    println!("Building the book in the meantime.\n");
+    let has_book = site::book(Path::new(BOOK), Some(&url), None);
+    match &has_book {
+        Ok(()) => println!("\nThe playground is at {url} and the book is at {url}book/"),
+        Err(error) => println!("\n{error}\nThe playground is at {url}, without the book."),
+    }
+    let served_book = Path::new(DIST).join("book");
+    loop {
+        if has_book.is_ok() && !served_book.exists() && copy_folder(BOOK, &served_book).is_err() {
+            // Trunk emptied the folder during the copy. Start again on the next round.
+            let _ = std::fs::remove_dir_all(&served_book);
+        }
+        if !is_still_running(&mut trunk)? {
+            return Ok(());
+        }
+    }
+}
+
+/// Waits for one poll interval. Fails if Trunk has exited with an error.
+fn is_still_running(trunk: &mut Child) -> Outcome<bool> {
+    std::thread::sleep(POLL_INTERVAL);
+    match trunk.try_wait().map_err(|error| error.to_string())? {
+        Some(status) if !status.success() => Err(format!("trunk serve failed: {status}")),
+        status => Ok(status.is_none()),
+    }
+}
+
+fn free_port(wanted: u16) -> Outcome<u16> {
+    let mut ports = wanted..=wanted.saturating_add(50);
+    let free = ports.find(|&port| TcpListener::bind(("127.0.0.1", port)).is_ok());
+    free.ok_or_else(|| format!("no free port at or above {wanted}; choose another with --port"))
+}
