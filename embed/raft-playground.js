@@ -51,8 +51,8 @@ const STYLES = `
   p { margin: 0; padding: 8px 12px; background: canvas; color: canvastext; overflow-wrap: anywhere; }
   .has-poster p { position: absolute; inset: auto 0 0; max-height: 100%; box-sizing: border-box; overflow: auto; }
   .has-poster button { background: none; }
-  .has-poster :is(.cluster, b), .has-poster:not(.ready) .spacer, .failed .spacer, .ready slot { display: none; }
-  .box:not(.connected) iframe, .has-poster:not(.ready) iframe { opacity: 0; pointer-events: none; }
+  .has-poster :is(.cluster, b), .has-poster:not(.revealed) .spacer, .failed .spacer, .revealed slot { display: none; }
+  .box:not(.connected) iframe, .has-poster:not(.revealed) iframe { opacity: 0; pointer-events: none; }
   @media print {
     .has-poster slot { display: contents; }
     .has-poster :is(iframe, button, .spacer) { display: none; }
@@ -464,9 +464,12 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   }
 
   #updateSize() {
-    // Assigning to a style object drops any value that is not a valid length.
     const { style } = createElement("div");
-    for (const side of ["width", "height"]) style[side] = /^[\d.]+$/.test(this[side]) ? `${this[side]}px` : this[side];
+    for (const side of ["width", "height"]) {
+      // The result is parsed again as a style sheet, and var() accepts almost any text. Without
+      // quotes, semicolons and braces, a value cannot escape its declaration.
+      if (/^[\w\s.,%()*/+-]+$/.test(this[side])) style[side] = /^[\d.]+$/.test(this[side]) ? `${this[side]}px` : this[side];
+    }
     this.#sizeSheet.replaceSync(`:host { ${style.cssText} }`);
   }
 
@@ -501,7 +504,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   #startSession(settings) {
     this.#session?.close(new DOMException("The player was restarted with new settings.", "AbortError"));
     const session = (this.#session = new Session());
-    this.#box.classList.remove("connected", "ready", "failed");
+    this.#box.classList.remove("connected", "revealed", "failed");
     this.#alert.hidden = true;
 
     const near = new IntersectionObserver(
@@ -575,12 +578,14 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   #receive(session, data) {
     this.#box.classList.add("connected");
     if (data.failure) return this.#fail(session, String(data.failure));
+    // The poster would hide the progress of a replay, or the news of a lost connection.
+    if (data.hasStatus) this.#box.classList.add("revealed");
     if (data.state) session.state = { ...data.state };
     if (data.height > 0) this.#spacer.style.minHeight = this.#spacer.style.maxHeight = `${Math.min(data.height, MAX_HEIGHT_PX)}px`;
     if ("answer" in data) session.settle(data);
     if (!PLAYER_EVENTS.includes(data.event)) return;
     if (data.event === "ready") {
-      this.#box.classList.add("ready");
+      this.#box.classList.add("revealed");
       session.ready.resolve();
     } else if (data.event === "play") {
       if (!this.together) scheduler.played(session, this.autoplay && !session.hasPlayed);
@@ -595,10 +600,17 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     if (session.signal.aborted) return;
     session.close(new Error(message));
     console.error(`<raft-playground>: ${message}`);
-    this.#box.classList.remove("ready");
+    this.#box.classList.remove("revealed");
     this.#box.classList.add("failed");
     this.#alert.textContent = `Raft playground: ${message}`;
     this.#alert.hidden = false;
+    // The cause may have been a lost connection.
+    const retry = () => {
+      if (this.#session !== session) return;
+      this.#sessionKey = "";
+      this.#update();
+    };
+    addEventListener("online", retry, { once: true });
     this.dispatchEvent(new CustomEvent("error", { detail: { message } }));
   }
 }

@@ -47,6 +47,7 @@ async function download() {
     if (response?.status >= 400 && response.status < 500) throw new Error(`${url}: HTTP ${response.status}`);
     const bytes = response?.ok && (await response.arrayBuffer().catch(() => null));
     if (bytes) return bytes;
+    document.getElementById("boot")?.classList.add("retrying");
     say(
       "The simulator could not be loaded: the connection seems to be gone. Retrying…",
       "Der Simulator ließ sich nicht laden: Die Verbindung scheint unterbrochen zu sein. Neuer Versuch läuft …",

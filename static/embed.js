@@ -111,8 +111,8 @@
   }
 
   function start() {
-    previous = { ...snapshot(), paused: true, caption: null };
-    post({ state: previous });
+    previous = { ...snapshot(), paused: true, caption: null, leader: null };
+    post({ state: { ...snapshot(), paused: true } });
     reportHeight();
     emit("ready");
     report();
@@ -135,8 +135,15 @@
     isConnected = true;
     post({ failure });
     if (failure) return;
-    if (window.raftworks) start();
-    else addEventListener("raftworks:ready", start, { once: true });
+    if (window.raftworks) return start();
+    const reportStatus = () => {
+      if (document.querySelector("#boot.retrying, [data-part=replaying]")) post({ hasStatus: true });
+    };
+    const loading = new MutationObserver(reportStatus);
+    loading.observe(document.body, { childList: true, subtree: true });
+    reportStatus();
+    addEventListener("raftworks:ready", () => loading.disconnect(), { once: true });
+    addEventListener("raftworks:ready", start, { once: true });
   }
 
   function setAppearance({ theme, transparent }) {

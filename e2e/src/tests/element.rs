@@ -21,6 +21,17 @@ pub(super) const TESTS: &[Test] = &[
     test("element_shows_a_poster_until_it_is_clicked", HOST, poster),
     test("element_waits_for_invitations_and_bets", HOST, invitations),
     test("element_takes_the_height_that_its_views_need", HOST, height),
+    test("element_size_cannot_inject_styles", HOST, hostile_size),
+    test(
+        "element_shows_a_long_replay_instead_of_its_poster",
+        HOST,
+        long_replay,
+    ),
+    test(
+        "element_retries_when_the_browser_is_back_online",
+        HOST,
+        back_online,
+    ),
     once(test(
         "javascript_api_is_documented",
         "index.html",
@@ -152,6 +163,45 @@ fn changes(browser: &Browser<'_>, _: &Server) -> Step {
         document.body.replaceChildren(early);
         same("a property set before the upgrade", (await early.state()).scenario, "leader-crash");"#;
     script(browser, body).map(drop)
+}
+
+fn hostile_size(browser: &Browser<'_>, _: &Server) -> Step {
+    let body = r#"
+        const [player] = mount("<raft-playground scenario=welcome></raft-playground>");
+        player.width = 'var(--x) "';
+        player.height = 'var(--y) ";position:fixed;inset:0}"';
+        await player.state();
+        same("the position", getComputedStyle(player).position, "relative");
+        player.width = "calc(200px + 100px)";
+        await player.state();
+        same("a calculated width", player.offsetWidth, 300);"#;
+    script(browser, body).map(drop)
+}
+
+fn long_replay(browser: &Browser<'_>, _: &Server) -> Step {
+    let body = r#"
+        const [player] = mount("<raft-playground link='#v=2&text=servers+9&at=2000000' start=3000s><p>Poster</p></raft-playground>");
+        const cancel = await until(() => frameOf(player) && inside(player, "[data-does=cancel-replay]"));
+        await until(() => getComputedStyle(frameOf(player)).opacity === "1");
+        cancel.click();
+        same("it stopped midway", (await player.state()).event < 2000000, true);
+        await until(() => !inside(player, "[data-part=replaying]"));"#;
+    script(browser, body).map(drop)
+}
+
+fn back_online(browser: &Browser<'_>, _: &Server) -> Step {
+    let body = r#"
+        const realFetch = fetch;
+        window.fetch = () => Promise.reject(new TypeError("offline"));
+        const [player] = mount("<raft-playground scenario=leader-crash start=2s></raft-playground>");
+        contains("the error", await rejection(player.state()), "connection");
+        window.fetch = realFetch;
+        dispatchEvent(new Event("online"));
+        same("the scenario", (await player.state()).scenario, "leader-crash");
+        same("the error is shown", isShown(alertOf(player)), false);
+        same("the initial leader is announced", player.events.includes("leaderchange"), true);"#;
+    script(browser, body)?;
+    browser.errors().map(drop)
 }
 
 fn theme(browser: &Browser<'_>, _: &Server) -> Step {

@@ -98,8 +98,8 @@ fn six(browser: &Browser<'_>, _: &Server) -> Step {
         browser,
         &format!("<div class=host-gap></div>{}", one.repeat(6)),
     )?;
-    browser.run("document.querySelector('.host-gap').style.minHeight = '9000px'; performance.clearResourceTimings(); all().forEach(it => it.replaceWith(it.cloneNode(true)))")?;
-    let idle = "let calls = 0; const ask = requestAnimationFrame; window.requestAnimationFrame = it => { calls += 1; return ask(it); }; return new Promise(done => setTimeout(() => done([calls, performance.getEntriesByType('resource').filter(it => /wasm|embed/.test(it.name)).length]), 500))";
+    browser.run("document.querySelector('.host-gap').style.minHeight = '9000px'; window.movedAway = performance.now(); all().forEach(it => it.replaceWith(it.cloneNode(true)))")?;
+    let idle = "let calls = 0; const ask = requestAnimationFrame; window.requestAnimationFrame = it => { calls += 1; return ask(it); }; return new Promise(done => setTimeout(() => done([calls, performance.getEntriesByType('resource').filter(it => it.startTime > movedAway && /wasm|embed/.test(it.name)).length]), 500))";
     equal(
         "calls, and files of the player",
         browser.run(idle)?,
