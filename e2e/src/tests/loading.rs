@@ -270,6 +270,18 @@ fn distant_link(browser: &Browser<'_>, server: &Server) -> Step {
         browser.state()?["event"].as_u64() < Some(2_000_000),
     )?;
 
+    // A link that plays starts doing so at its target.
+    visit(
+        browser,
+        server,
+        "index.html#v=2&text=servers+5&at=20000&play=1",
+    )?;
+    browser.wait_ready()?;
+    check(
+        "it reached the target",
+        browser.state()?["event"].as_u64() >= Some(20_000),
+    )?;
+
     // A replay that completes gives the same run as a direct seek.
     let direct = "raftworks.open('servers 5\\nclient pause 0ms'); raftworks.seek(60000); return [raftworks.link(), raftworks.digest()]";
     let direct = browser.run(direct)?;

@@ -23,7 +23,7 @@ pub(super) const TESTS: &[Test] = &[
 
 fn link(browser: &Browser<'_>, server: &Server) -> Step {
     browser.run("raftworks.pause(); raftworks.seekTime(600000)")?;
-    for action in ["crash 2", "cut 1 -> 3", "write a=b to 4"] {
+    for action in ["crash follower", "cut 1 -> 3", "write a=b to 4"] {
         equal(
             "accepted",
             browser.run(&format!("return raftworks.act('{action}')"))?,

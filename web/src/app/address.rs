@@ -46,7 +46,7 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
     if !link::names_room_alone(fragment) {
         player.open_fragment(fragment)?;
         if link::plays(fragment) {
-            learn::begin(player);
+            player.after_replay(learn::begin);
         }
         return Ok(());
     }

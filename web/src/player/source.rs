@@ -74,6 +74,7 @@ impl Player {
 
     fn open_moment(&self, link: Link) -> Result<(), LinkError> {
         let run = link.unplayed_run()?;
+        self.cancel_replay();
         self.0.playing.set(false);
         // Whoever goes back finds their other branches as they left them.
         let mut tree = self.find_branch(&link);
@@ -135,7 +136,7 @@ impl Player {
             self.restart(Some(seed));
         }
         if embed.start > Time(0) {
-            self.start_at(embed.start);
+            self.start_at(embed.start, embed.link.is_some());
         }
         let settings = embed.clone();
         self.after_replay(move |player| player.set_clip(&settings));
@@ -146,9 +147,13 @@ impl Player {
         }
     }
 
-    /// Seeks to a time that may be far ahead, after any replay that is in progress.
-    fn start_at(&self, time: Time) {
+    /// Seeks to a time that may be far ahead. If a link is being replayed, waits for it, and
+    /// gives up if the user cancels that replay.
+    fn start_at(&self, time: Time, has_link: bool) {
         self.after_replay(move |player| {
+            if has_link && player.0.linked.get().is_none() {
+                return;
+            }
             player.replay_to(Target::Time(time.0), move |player| {
                 if player.with(|run, _| run.moment()) < super::MAX_EVENTS {
                     player.seek_time(time.0);
