@@ -31,6 +31,10 @@ fn plan_quorum_rejects_invalid_arguments() {
             &["--voters", "1..3", "--failure-probability", "1.2"],
             "0 to 1",
         ),
+        (
+            &["--voters", "1..3", "--down", "1,2", "--to", "4..6"],
+            "cannot be used with",
+        ),
     ] {
         let output = raftworks(&[&["plan", "quorum"], arguments].concat());
         assert_eq!(output.status.code(), Some(2), "{}", stdout(&output));

@@ -156,6 +156,8 @@ fn errors_point_at_the_block_or_the_file() {
             "b.md:3:3",
             "unknown view \"log\"",
         ),
+        ("play speed=fast", SCENARIO, "b.md:3:3", "invalid speed"),
+        ("play theme=drak", SCENARIO, "b.md:3:3", "invalid theme"),
         ("play start=\"It", SCENARIO, "b.md:3:3", "closing quote"),
     ] {
         let block = format!("```raft {options}\n{body}```").replace('\n', "\n> ");

@@ -46,7 +46,7 @@ pub(crate) struct QuorumArguments {
     #[arg(long, value_name = "SERVER=WEIGHT", value_delimiter = ',', num_args = 1, value_parser = weight, conflicts_with_all = ["outgoing", "witnesses", "quorums", "to"])]
     weights: Vec<(ServerId, u32)>,
     /// Plan a membership change to these voters
-    #[arg(long, value_name = "SERVERS", value_parser = servers, conflicts_with = "sites")]
+    #[arg(long, value_name = "SERVERS", value_parser = servers, conflicts_with_all = ["sites", "down"])]
     to: Option<Ids>,
     /// Print the results as JSON
     #[arg(long)]

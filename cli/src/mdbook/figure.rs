@@ -51,6 +51,8 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
     };
     let (start, end) = (time("start")?, time("end")?);
 
+    check_player_options(options)?;
+
     let mut html = String::from("<raft-playground");
     let mut attribute = |name: &str, value: Option<&str>| {
         let _ = match value {
@@ -81,6 +83,18 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
         poster_subject(value(options, "views").unwrap_or_default())?,
     );
     Ok(format!("{html}>{poster}</raft-playground>"))
+}
+
+/// Rejects values that would otherwise fail only in the reader's browser.
+fn check_player_options(options: &Options<'_>) -> Result<(), String> {
+    for name in ["speed", "theme", "controls"] {
+        if let Some(value) = value(options, name) {
+            let query = format!("{name}={}", escape::url_path(value));
+            let embed = raftworks_view::link::decode_embed(&query, "text=servers+1");
+            embed.map_err(|error| format!("invalid {name}: {error}"))?;
+        }
+    }
+    Ok(())
 }
 
 /// Returns the first of `views` that can be rendered as an image.
