@@ -14,7 +14,7 @@ use crate::views::VIEWS;
 const SIZES: [(u32, u32); 3] = [(1280, 800), (768, 1024), (390, 844)];
 
 /// The README's screenshots: the name of the view, and whether the theme is dark.
-const README: [(&str, bool); 2] = [("explore", false), ("violation", true)];
+const README: [(&str, bool); 2] = [("explore", false), ("two-leaders", true)];
 
 pub(crate) const TESTS: &[Test] = &[once(test(
     "the_readme_screenshots_are_current",

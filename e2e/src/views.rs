@@ -246,6 +246,11 @@ pub(crate) const VIEWS: &[View] = &[
         "await press('[data-room=break-it]'); await press('[data-rule=one-vote]'); await there('.modified')",
     ),
     view(
+        "two-leaders",
+        RUN,
+        "await press('[data-room=break-it]'); await press('[data-rule=one-vote]'); await there('.modified'); raftworks.pause(); while (!document.querySelector('.is-broken')) { raftworks.step(1); for (let n = 0; n < 4; n++) await new Promise(requestAnimationFrame); }",
+    ),
+    view(
         "labs",
         RUN,
         "await press('[data-room=labs]'); await there('[data-part=lab]'); document.querySelector('[data-key=server-1]').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true })); await there('[data-key=needed]')",

@@ -2,7 +2,7 @@
 //!
 //! ```
 //! let text = raftworks_scenarios::EXAMPLES.get("leader-crash").unwrap();
-//! assert!(text.contains("crash leader"));
+//! assert!(text.starts_with("title \"A leader crashes"));
 //! ```
 
 #![no_std]

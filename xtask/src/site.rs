@@ -49,7 +49,7 @@ pub(crate) fn build(
     let api = Path::new(DIST).join("api");
     let _ = std::fs::remove_dir_all(&api);
     copy_folder(Path::new(API).join("doc"), &api)?;
-    package::pack(base_url)?;
+    package::pack(base_url)?.ok_or("the book links to the npm tarball; install Node.js and npm")?;
     links::check(&book_folder)?;
     println!("The site is in {DIST}/; copy it to any folder of any static host.");
     Ok(())
