@@ -5,7 +5,7 @@ const english = /(?<![\w-])(the|and|are|with|not|you|your|this|that|from|has|hav
 const skipped = "textarea, pre, kbd, code, script, noscript, [lang]:not(html):not([lang=de]), [data-part=offers]";
 const found = new Set();
 const look = (text) => {
-  const match = text?.replace(/eines von .*/s, "").match(english);
+  const match = text?.replace(/eines von .*|Election Safety/gs, "").match(english);
   if (match) found.add(`English: ${match[0]} in ${text.trim().slice(0, 90)}`);
 };
 const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_ELEMENT | NodeFilter.SHOW_TEXT);
