@@ -235,19 +235,7 @@ fn open<'a>(driver: &'a Driver, test: &Test) -> Step<Browser<'a>> {
     opened.map_err(|failure| failure.of_the_driver().while_at("opening a window"))
 }
 
-/// WebKit on Linux traps like this now and then in whatever program runs
-/// (<https://bugs.webkit.org/show_bug.cgi?id=259441>, and with Yew alone:
-/// <https://github.com/wasm-bindgen/wasm-bindgen/issues/3470>).
-/// The second is also how a panic ends, and its cause is not known: in WebKit 2.50, one of
-/// some 150 workers with the same deterministic job ended so. A panic still fails a test in the
-/// other browsers, and here if it comes again.
-const WEBKIT_TRAPS: [&str; 2] = [
-    "RuntimeError: Out of bounds memory access",
-    "RuntimeError: Unreachable code should not be executed",
-];
-
-/// What stands on the console is the page's fault, whatever else went wrong; except for
-/// traps that may be the browser's own.
+/// Runs a test. Any error on the console fails it, without a retry.
 fn perform(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
     let outcome = act(browser, server, test);
     let errors = match &outcome {
@@ -262,13 +250,7 @@ fn perform(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
         Ok(()) => says,
         Err(failure) => format!("{failure}; {says}"),
     };
-    let is_trap = |error: &String| WEBKIT_TRAPS.iter().any(|trap| error.contains(trap));
-    let trapped = browser.kind() == Kind::Webkit && errors.iter().all(is_trap);
-    Err(if trapped {
-        Failure::Driver(says)
-    } else {
-        Failure::Page(says)
-    })
+    Err(Failure::Page(says))
 }
 
 fn act(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
