@@ -261,7 +261,7 @@ pub(crate) fn text(outcome: &Outcome) -> String {
         "server  role           term  log  committed  applied  state"
     );
     for host in world.hosts() {
-        let core = host.server();
+        let core = host.node();
         let role = if host.is_up() {
             role_name(core.role())
         } else {

@@ -121,11 +121,11 @@ fn all_follow(world: &World) -> bool {
     let Some(leader) = leader(world) else {
         return false;
     };
-    let members = world.host(leader).map(|host| host.server().configuration());
+    let members = world.host(leader).map(|host| host.node().configuration());
     let is_member = |id| members.is_some_and(|members| members.contains(id));
     let runs = |host: &&Host| host.is_up() && !host.is_paused() && is_member(host.id());
     let mut running = world.hosts().iter().filter(runs);
-    running.all(|host| host.server().leader() == Some(leader))
+    running.all(|host| host.node().leader() == Some(leader))
 }
 
 #[cfg(test)]

@@ -64,7 +64,7 @@ mod tests {
     }
 
     fn of(world: &World) -> Vec<(ServerId, u64)> {
-        leaders(world, world.hosts()[0].server().configuration())
+        leaders(world, world.hosts()[0].node().configuration())
     }
 
     #[test]

@@ -209,7 +209,7 @@ impl Steps {
 
     /// In which event a server learned that what it has just applied is committed.
     fn committed_in(&self, world: &World, server: ServerId) -> Option<u64> {
-        let applied = world.host(server)?.server().last_applied();
+        let applied = world.host(server)?.node().last_applied();
         let known = self
             .committed
             .get(world.hosts().iter().position(|it| it.id() == server)?)?;

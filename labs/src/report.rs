@@ -175,18 +175,16 @@ fn running(world: &World) -> impl Iterator<Item = &Host> {
 }
 
 fn have_caught_up(world: &World) -> bool {
-    let committed = running(world)
-        .map(|host| host.server().commit_index())
-        .max();
+    let committed = running(world).map(|host| host.node().commit_index()).max();
     let committed = committed.unwrap_or(Index(0));
-    running(world).all(|host| host.server().last_applied() >= committed)
+    running(world).all(|host| host.node().last_applied() >= committed)
 }
 
 /// Two logs are equal up to an index where they have the same term there.
 fn agree(world: &World) -> bool {
     let mut pairs = running(world).flat_map(|a| running(world).map(move |b| (a, b)));
     pairs.all(|(a, b)| {
-        let (one, other) = (a.server(), b.server());
+        let (one, other) = (a.node(), b.node());
         let both = one.commit_index().min(other.commit_index());
         let terms = (one.log().term_at(both), other.log().term_at(both));
         let same_log = !matches!(terms, (Some(one), Some(other)) if one != other);

@@ -199,14 +199,14 @@ fn is_followed(world: &World) -> bool {
     let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
         return false;
     };
-    let configuration = leader.server().configuration();
+    let configuration = leader.node().configuration();
     let voters = world.hosts().iter();
     let voters: Vec<_> = voters
         .filter(|host| configuration.is_voter(host.id()))
         .collect();
     let follows = |host: &&&Host| {
         let runs = host.is_up() && !host.is_paused();
-        runs && host.server().leader() == Some(leader.id())
+        runs && host.node().leader() == Some(leader.id())
     };
     2 * voters.iter().filter(follows).count() > voters.len()
 }

@@ -78,7 +78,7 @@ fn what_the_laboratory_says_is_what_happens() {
             let committed = |run: &Run| run.world().hosts().iter().map(Host::committed).max();
             run.seek_time(Time(2_001_000));
             let world = run.world();
-            let quorums = Quorums::of(world.hosts()[0].server().configuration()).unwrap();
+            let quorums = Quorums::of(world.hosts()[0].node().configuration()).unwrap();
             let predicted = quorums.outlook(&quorums.reach(world)).works;
             // After an election, or after all have given up.
             run.seek_time(Time(8_000_000));

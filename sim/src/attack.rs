@@ -3,13 +3,13 @@
 //! This file says what can be done. What comes of it is in `world/attacker`, how it is
 //! written in `scenario/print_fault` and `scenario/parse/attack`.
 
-use raftworks_core::{Body, Entry, Index, Message, Payload, Round, Server, ServerId, Term};
+use raftworks_core::{Body, Entry, Index, Message, Payload, Round, ServerId, Term};
 
 use crate::action::{MemberChange, Selector};
 use crate::client::ClientId;
 use crate::command::Command;
 use crate::flight::MessageKind;
-use crate::host::Notes;
+use crate::node::SimNode;
 use crate::protection::Seal;
 
 /// One step of an attacker, or of those who keep it out.
@@ -133,7 +133,7 @@ impl Lie {
         &self,
         kind: MessageKind,
         (from, to): (ServerId, ServerId),
-        receiver: &Server<Command, Notes>,
+        receiver: &SimNode,
     ) -> Message<Command> {
         let last = receiver.log().last();
         let term = self.term.unwrap_or(match kind {

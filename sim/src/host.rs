@@ -6,58 +6,18 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use raftworks_core::{
-    Configuration, Index, Members, Mode, Note, Observer, Output, ReadId, Role, Server, ServerId,
-    Term, Time,
+    Configuration, Index, Members, Mode, Output, ReadId, Role, ServerId, Term, Time,
 };
 
 use crate::check::{Followed, Seen};
 use crate::client::ClientId;
 use crate::clock::Clock;
-use crate::command::{Command, Outcome};
+use crate::command::Outcome;
 use crate::disk::Disk;
 use crate::draw::{Draw, Purpose};
+use crate::node::{NodeInput, NodeReply, SimNode};
 use crate::settings::{ClusterSettings, Pace};
 use crate::store::Store;
-
-/// Collects what a server decides until the event takes it.
-#[derive(Clone, Debug)]
-pub struct Notes {
-    /// Whose they are.
-    server: ServerId,
-    collected: Vec<(ServerId, Note)>,
-}
-
-impl Default for Notes {
-    /// Those of a server that is about to start, and not named yet.
-    fn default() -> Notes {
-        Notes::of(ServerId(0))
-    }
-}
-
-impl Notes {
-    fn of(server: ServerId) -> Notes {
-        Notes {
-            server,
-            collected: Vec::new(),
-        }
-    }
-
-    /// Hands everything over to an event that may have notes of its own already.
-    pub(crate) fn hand_over(&mut self, to: &mut Vec<(ServerId, Note)>) {
-        if to.is_empty() {
-            std::mem::swap(to, &mut self.collected);
-        } else {
-            to.append(&mut self.collected);
-        }
-    }
-}
-
-impl Observer for Notes {
-    #[inline]
-    fn note(&mut self, note: Note) {
-        self.collected.push((self.server, note));
-    }
-}
 
 /// A client that waits for an entry to be applied.
 #[derive(Clone, Debug)]
@@ -85,7 +45,7 @@ pub struct Host {
     pub(crate) up: bool,
     pub(crate) paused: bool,
     pub(crate) incarnation: u32,
-    pub(crate) server: Server<Command, Notes>,
+    pub(crate) node: SimNode,
     pub(crate) disk: Disk,
     pub(crate) store: Store,
     pub(crate) waiting: BTreeMap<Index, Waiting>,
@@ -107,13 +67,13 @@ pub struct Host {
 
 impl Host {
     /// A machine that runs well.
-    pub(crate) fn new(id: ServerId, server: Server<Command, Notes>, disk: Disk) -> Host {
+    pub(crate) fn new(id: ServerId, node: SimNode, disk: Disk) -> Host {
         Host {
             id,
             up: true,
             paused: false,
             incarnation: 0,
-            server,
+            node,
             disk,
             store: Store::default(),
             waiting: BTreeMap::new(),
@@ -149,16 +109,22 @@ impl Host {
         self.incarnation
     }
 
-    /// The server. While the machine is down this is the server as its disk
-    /// would bring it back.
-    pub fn server(&self) -> &Server<Command, Notes> {
-        &self.server
+    /// Returns the Raft node. While the host is down, the node has the state that a restart
+    /// would recover from the disk.
+    pub fn node(&self) -> &SimNode {
+        &self.node
+    }
+
+    /// Passes `input` to the node, converting the virtual time `now` to the host's clock.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub(crate) fn step(&mut self, now: Time, input: NodeInput) -> NodeReply {
+        self.node.step(self.clock.shows(now), input)
     }
 
     /// What is committed of its log, as far as its server knows, or knew when it went down.
     pub fn committed(&self) -> Index {
         if self.up {
-            self.server.commit_index()
+            self.node.commit_index()
         } else {
             self.knew_committed
         }
@@ -176,12 +142,12 @@ impl Host {
 
     /// Whether it is up and leads its term.
     pub fn leads(&self) -> bool {
-        self.up && self.server.role() == Role::Leader
+        self.up && self.node.role() == Role::Leader
     }
 
     /// What anybody may ask its server, for the checks.
     pub(crate) fn seen(&self) -> Seen {
-        let server = &self.server;
+        let server = &self.node;
         Seen {
             term: server.term(),
             voted_for: server.voted_for(),
@@ -195,11 +161,11 @@ impl Host {
 
     /// What its server, as leader, believes of its followers.
     pub(crate) fn followed(&self) -> impl Iterator<Item = Followed> + '_ {
-        self.server.followers().iter().map(|progress| Followed {
-            id: progress.id(),
-            match_index: progress.match_index(),
-            next_index: progress.next_index(),
-            regressed: progress.mode() == Mode::Regressed,
+        self.node.followers().map(|progress| Followed {
+            id: progress.id,
+            match_index: progress.match_index,
+            next_index: progress.next_index,
+            regressed: progress.mode == Mode::Regressed,
         })
     }
 
@@ -222,24 +188,24 @@ impl Host {
     /// does.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn deadline(&self) -> Option<Time> {
-        let at = self.server.deadline()?;
+        let at = self.node.deadline()?;
         Some(self.clock.when(at)?.after_us(self.slow_us))
     }
 
     /// How long its state machine takes from now on. What it works on is done when it was
     /// to be.
-    pub(crate) fn set_pace(&mut self, pace: Pace) {
+    pub(crate) fn set_pace(&mut self, now: Time, pace: Pace) {
         self.pace = pace;
         if self.applying.is_none() {
-            self.apply_up_to(self.server.last_applied());
+            self.apply_up_to(now, self.node.last_applied());
         }
     }
 
     /// The state machine gets entries up to here: more, if it takes no time.
-    pub(crate) fn apply_up_to(&mut self, last: Index) {
+    pub(crate) fn apply_up_to(&mut self, now: Time, last: Index) {
         let quick = self.pace == Pace::default();
         let limit = if quick { Index(u64::MAX) } else { last };
-        self.server.apply_up_to(limit);
+        self.step(now, NodeInput::ApplyUpTo(limit));
     }
 
     /// The state machine begins with what comes next, if it is free. Says whether it gets
@@ -248,14 +214,14 @@ impl Host {
         if self.pace == Pace::default() || self.applying.is_some() {
             return false;
         }
-        let (last, takes_us) = match self.server.next_to_apply() {
+        let (last, takes_us) = match self.node.next_to_apply() {
             Some(Output::Restore(snapshot)) => (snapshot.last.index, self.pace.load_us),
             Some(Output::Apply { last, .. }) if self.pace.apply_us == 0 => (last, 0),
             Some(Output::Apply { first, .. }) => (first, self.pace.apply_us),
             _ => return false,
         };
         if takes_us == 0 {
-            self.server.apply_up_to(last);
+            self.step(now, NodeInput::ApplyUpTo(last));
             return true;
         }
         self.applying = Some((now.after_us(takes_us), last));
@@ -289,24 +255,19 @@ pub(crate) enum Due {
     Deadline,
 }
 
-/// A server that starts at this time from what the disk holds. That its timers run now
-/// is no event's news.
-pub(crate) fn start_server(
+/// Starts the node of server `id` from the contents of `disk`, at time `now` on its own clock.
+pub(crate) fn start_node(
     settings: &ClusterSettings,
     id: ServerId,
     incarnation: u32,
     disk: &Disk,
     draw: Draw,
     now: Time,
-) -> Server<Command, Notes> {
+) -> SimNode {
     let seed = draw.bits(Purpose::ServerSeed, [id.0, u64::from(incarnation), 0, 0]);
     let configuration = configuration_of(settings, id);
     let config = settings.config_of(id);
-    let server = Server::new(config, configuration, disk.saved(), seed, now);
-    let mut server: Server<Command, Notes> =
-        server.expect("scenarios are checked, and a disk only holds what a server wrote");
-    *server.observer_mut() = Notes::of(id);
-    server
+    SimNode::start(config, configuration, disk.saved(), seed, now)
 }
 
 /// What a server knows of the cluster when it is new.

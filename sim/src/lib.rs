@@ -44,6 +44,7 @@ pub mod linearizability;
 pub mod link;
 pub mod liveness;
 mod lognormal;
+pub mod node;
 pub mod order;
 pub mod outline;
 pub mod outlook;
@@ -85,8 +86,9 @@ pub use fault::{ClockFault, DiskFault, Fault, Keeps, Rhythm, Shape};
 pub use finding::Finding;
 pub use flight::{Address, Fate, Flight, MESSAGE_KINDS, MessageId, MessageKind, Packet};
 pub use history::{Explanation, History, Record, Told};
-pub use host::{Host, Notes};
+pub use host::Host;
 pub use link::{Link, LinkChange, LinkSettings};
+pub use node::{FollowerProgress, SimNode, SnapshotProgress};
 pub use outline::{Brief, Marks, Outline, Turn, What};
 pub use proof::{Proof, Said};
 pub use protection::{PROTECTIONS, Protection, Seal};
@@ -108,7 +110,7 @@ pub use world::{Calm, Caption, Coming, Invitation, Upcoming, World};
 pub use raftworks_core::{
     AppendRefusal, Backoff, Body, ChangeRefusal, CommitReason, CommitStatus, ConfigError,
     Configuration, ConfigurationError, DisjointQuorums, ElectionReason, Entry, HardState, Index,
-    Leave, Log, Members, Message, Mode, Note, Payload, Position, Progress, ProposeRefusal, Quorums,
-    ReadId, ReadRefusal, ReadStatus, Role, Round, RuleGroup, Server, ServerId, Snapshot,
-    StepDownReason, Term, Time, TimerReason, TransferEnd, TransferRefusal, VoteRefusal, WriteId,
+    Leave, Log, Members, Message, Mode, Note, Payload, Position, ProposeRefusal, Quorums, ReadId,
+    ReadRefusal, ReadStatus, Role, Round, RuleGroup, ServerId, Snapshot, StepDownReason, Term,
+    Time, TimerReason, TransferEnd, TransferRefusal, VoteRefusal, WriteId,
 };

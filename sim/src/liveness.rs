@@ -119,7 +119,7 @@ impl Liveness {
             self.meet(Demand::Convergence, now);
         }
         let leading = world.host(reign.leader);
-        let joint = leading.is_some_and(|host| host.server().configuration().is_joint());
+        let joint = leading.is_some_and(|host| host.node().configuration().is_joint());
         if !joint {
             self.meet(Demand::LeavesJoint, now);
         }
@@ -148,7 +148,7 @@ impl Liveness {
             );
         } else if self.unmet(Demand::Convergence) && late(reign.since, bounds.convergence_us) {
             let hosts = self.calm.core.iter().filter_map(|&id| world.host(id));
-            let applied = hosts.map(|host| (host.id(), host.server().last_applied()));
+            let applied = hosts.map(|host| (host.id(), host.node().last_applied()));
             let missing = Missing::Convergence {
                 last: reign.last,
                 applied: applied.collect(),
@@ -193,7 +193,7 @@ impl Liveness {
                 leader,
                 term,
                 since: now,
-                last: host.map_or(Index::ZERO, |host| host.server().log().last().index),
+                last: host.map_or(Index::ZERO, |host| host.node().log().last().index),
             });
             self.meet(Demand::Leader, now);
             let enough = |client: &Client| {
@@ -224,11 +224,11 @@ impl Liveness {
             for byte in host.store().image(true) {
                 digest.add(u64::from(byte));
             }
-            (host.server().last_applied(), digest.value())
+            (host.node().last_applied(), digest.value())
         });
         let reached = hosts
             .iter()
-            .all(|host| host.server().last_applied() >= reign.last);
+            .all(|host| host.node().last_applied() >= reign.last);
         if !reached {
             return false;
         }
@@ -280,7 +280,7 @@ impl Liveness {
     /// Notes the cluster's state when a new term begins, without what only grows.
     fn note_state(&mut self, world: &World) {
         let hosts = || world.hosts().iter().filter(|host| host.is_up());
-        let highest = hosts().map(|host| host.server().term()).max();
+        let highest = hosts().map(|host| host.node().term()).max();
         let highest = highest.unwrap_or_default();
         if highest <= self.latest_term {
             return;
@@ -288,7 +288,7 @@ impl Liveness {
         self.latest_term = highest;
         let mut state = Digest::new();
         for host in hosts() {
-            let server = host.server();
+            let server = host.node();
             state.add_all(&[
                 host.id().0,
                 server.role() as u64,
@@ -308,7 +308,7 @@ impl Liveness {
     fn no_leader(&self, world: &World, within_us: u64) -> Missing {
         let returns = self.seen.iter().map(|(_, times)| *times).max();
         let hosts = self.calm.core.iter().filter_map(|&id| world.host(id));
-        let roles = hosts.map(|host| (host.id(), host.server().role(), host.server().term()));
+        let roles = hosts.map(|host| (host.id(), host.node().role(), host.node().term()));
         Missing::Leader {
             within_us,
             returns: returns
@@ -321,7 +321,7 @@ impl Liveness {
 
 fn leads(world: &World, leader: ServerId, term: Term) -> bool {
     let host = world.host(leader);
-    host.is_some_and(|host| host.leads() && host.server().term() == term)
+    host.is_some_and(|host| host.leads() && host.node().term() == term)
 }
 
 /// The servers of the core that the leader counts as members.
@@ -332,7 +332,7 @@ fn members<'a>(
 ) -> impl Iterator<Item = &'a Host> {
     let counts = move |id: &ServerId| {
         let leading = world.host(leader);
-        leading.is_some_and(|host| host.server().configuration().contains(*id))
+        leading.is_some_and(|host| host.node().configuration().contains(*id))
     };
     let ids = core.iter().copied().filter(counts);
     ids.filter_map(|id| world.host(id))
@@ -344,10 +344,10 @@ fn acknowledged(world: &World, core: &[ServerId]) -> Option<(ServerId, Term)> {
     let leaders = core
         .iter()
         .filter(|id| world.host(**id).is_some_and(Host::leads));
-    let &leader = leaders.max_by_key(|id| world.host(**id).map(|host| host.server().term()))?;
-    let term = world.host(leader)?.server().term();
+    let &leader = leaders.max_by_key(|id| world.host(**id).map(|host| host.node().term()))?;
+    let term = world.host(leader)?.node().term();
     let follows = |host: &Host| {
-        let server = host.server();
+        let server = host.node();
         server.term() == term && server.leader() == Some(leader)
     };
     let all = members(world, core, leader).all(|host| host.id() == leader || follows(host));
@@ -358,30 +358,30 @@ fn acknowledged(world: &World, core: &[ServerId]) -> Option<(ServerId, Term)> {
 /// removed it, with nothing that keeps these from listening (dissertation 4.2.3).
 fn disturbed(world: &World, core: &[ServerId]) -> bool {
     let hosts = || core.iter().filter_map(|&id| world.host(id));
-    let latest = hosts().max_by_key(|host| host.server().commit_index());
+    let latest = hosts().max_by_key(|host| host.node().commit_index());
     let removed = |host: &Host| {
-        let by = latest.is_some_and(|by| !by.server().configuration().contains(host.id()));
-        by && host.server().may_campaign() && !host.server().config().pre_vote
+        let by = latest.is_some_and(|by| !by.node().configuration().contains(host.id()));
+        by && host.node().may_campaign() && !host.node().config().pre_vote
     };
-    let listens = |host: &Host| !host.server().config().leader_stickiness;
+    let listens = |host: &Host| !host.node().config().leader_stickiness;
     hosts().any(removed) && hosts().any(listens)
 }
 
 /// A witness has no state machine, and who was one lacks what it holds.
 fn keeps_state(host: &Host) -> bool {
-    host.server().has_commands()
+    host.node().has_commands()
 }
 
 fn behind(world: &World, calm: &Calm) -> Behind {
     let hosts = || world.hosts().iter();
-    let last = hosts().map(|host| host.server().log().last().index.0).max();
+    let last = hosts().map(|host| host.node().log().last().index.0).max();
     let core = || calm.core.iter().filter_map(|&id| world.host(id));
-    let least = core().map(|host| host.server().last_applied().0).min();
+    let least = core().map(|host| host.node().last_applied().0).min();
     let image = hosts()
         .map(|host| host.store().image(true).len() as u64)
         .max();
-    let campaigns = || core().filter(|host| host.server().may_campaign());
-    let asks = |host: &Host, other: &Host| host.server().configuration().is_voter(other.id());
+    let campaigns = || core().filter(|host| host.node().may_campaign());
+    let asks = |host: &Host, other: &Host| host.node().configuration().is_voter(other.id());
     let strangers = campaigns().any(|host| {
         let mut others = campaigns().filter(|other| other.id() != host.id());
         others.any(|other| !asks(host, other))

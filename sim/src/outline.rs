@@ -296,7 +296,7 @@ impl Outline {
 }
 
 fn turn_of(host: &Host, number: u64, time: Time) -> Turn {
-    let server = host.server();
+    let server = host.node();
     Turn {
         number,
         time,
@@ -374,7 +374,7 @@ fn brief_of(event: &Event, world: &World) -> Brief {
     }
     brief.marks |= marks_of(event);
     if let Some(host) = brief.lane().and_then(|lane| world.hosts().get(lane)) {
-        brief.term = host.server().term().0.try_into().unwrap_or(u16::MAX);
+        brief.term = host.node().term().0.try_into().unwrap_or(u16::MAX);
     }
     brief
 }

@@ -6,7 +6,7 @@
 
 mod remedies;
 
-use raftworks_core::{Mode, Progress, Rule as CoreRule, ServerId};
+use raftworks_core::{Mode, Rule as CoreRule, ServerId};
 
 use crate::action::Action;
 use crate::disk::DiskState;
@@ -132,7 +132,7 @@ impl<'a> Outlook<'a> {
     pub fn standing(&self) -> Standing {
         let hosts = || self.world.hosts().iter();
         let serving = hosts().filter(|host| self.commits(host));
-        if let Some(leader) = serving.max_by_key(|host| host.server().term()) {
+        if let Some(leader) = serving.max_by_key(|host| host.node().term()) {
             return Standing::Serves(leader.id());
         }
         let mut winners = hosts().filter(|host| self.could_win(host.id()));
@@ -151,8 +151,8 @@ impl<'a> Outlook<'a> {
         };
         let best = hosts.iter().rev().max_by_key(|host| {
             let works = self.of_machine(host, Service::Vote).is_none();
-            let last = host.server().log().last();
-            let votes = host.server().configuration().is_voter(host.id());
+            let last = host.node().log().last();
+            let votes = host.node().configuration().is_voter(host.id());
             (
                 works,
                 works && host.leads(),
@@ -170,7 +170,7 @@ impl<'a> Outlook<'a> {
         // One without room refuses commands, whatever the others have.
         let accepts = leader.disk().state() != DiskState::Full;
         let runs = leader.leads() && !leader.is_paused();
-        runs && accepts && leader.server().configuration().missing(can).is_empty()
+        runs && accepts && leader.node().configuration().missing(can).is_empty()
     }
 
     /// Whether a server would win an election, if it asked for votes now and nobody else
@@ -189,15 +189,15 @@ impl<'a> Outlook<'a> {
         let Some(host) = self.world.host(id) else {
             return false;
         };
-        let configuration = host.server().configuration();
-        host.server().may_campaign()
+        let configuration = host.node().configuration();
+        host.node().may_campaign()
             && votes(id)
             && configuration.is_quorum(|voter| votes(voter) && !refuses(voter))
     }
 
     /// Whether a voter would refuse a candidate for its log (§5.4.1).
     pub fn refuses(&self, voter: ServerId, candidate: ServerId) -> bool {
-        let last = |id| self.world.host(id).map(|host| host.server().log().last());
+        let last = |id| self.world.host(id).map(|host| host.node().log().last());
         let (Some(ours), Some(theirs)) = (last(voter), last(candidate)) else {
             return true;
         };
@@ -227,10 +227,9 @@ impl<'a> Outlook<'a> {
         if !self.gets_through(server, from) {
             return Some(Obstacle::CutFrom);
         }
-        let follows = |progress: &&Progress| progress.id() == server;
         let leader = self.world.host(from).filter(|_| to_do == Service::Store)?;
-        let progress = leader.server().followers().iter().find(follows)?;
-        (progress.mode() == Mode::Regressed).then_some(Obstacle::Regressed)
+        let progress = leader.node().follower(server)?;
+        (progress.mode == Mode::Regressed).then_some(Obstacle::Regressed)
     }
 
     /// What is wrong with a server's own machine.

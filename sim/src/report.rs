@@ -133,7 +133,7 @@ impl ConfigurationReport {
 
 impl From<&Host> for ServerReport {
     fn from(host: &Host) -> ServerReport {
-        let server = host.server();
+        let server = host.node();
         let log = server.log();
         let entries = log.range(Index(1), log.last().index);
         let mut state = BTreeMap::new();

@@ -378,7 +378,7 @@ impl Run {
         let (number, time) = (event.number, event.time);
         for (kind, server) in kinds {
             let host = server.and_then(|id| self.world.host(id));
-            let term = host.map_or(Term(0), |host| host.server().term());
+            let term = host.map_or(Term(0), |host| host.node().term());
             self.marks.push(Mark {
                 number,
                 time,

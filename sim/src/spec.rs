@@ -99,7 +99,7 @@ struct Node {
 impl Node {
     /// A server now; `before` knows the entries that its log does not have any more.
     fn of(host: &Host, before: &[Term]) -> Node {
-        let server = host.server();
+        let server = host.node();
         let log = server.log();
         let base = log.base();
         let mut terms = before.to_vec();

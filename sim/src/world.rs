@@ -47,7 +47,7 @@ use crate::draw::Draw;
 use crate::event::{Event, EventKind};
 use crate::finding::{Finding, MAX_EVENTS_AT_ONE_INSTANT};
 use crate::flight::{Address, Flight, MessageId};
-use crate::host::{Due, Host, configuration_of, members_of, start_server};
+use crate::host::{Due, Host, configuration_of, members_of, start_node};
 use crate::link::Link;
 use crate::queue::Queue;
 use crate::scenario::{Scenario, Script};
@@ -115,14 +115,14 @@ impl World {
             let log = settings.logs.iter().find(|log| log.server == id);
             let disk = log.map_or_else(Disk::default, Disk::with_log);
             checks.disk_found(id, disk.hard_state(), disk.entries());
-            let server = start_server(settings, id, 0, &disk, draw, Time(0));
-            let mut host = Host::new(id, server, disk);
-            host.set_pace(settings.pace_of(id));
+            let node = start_node(settings, id, 0, &disk, draw, Time(0));
+            let mut host = Host::new(id, node, disk);
+            host.set_pace(Time(0), settings.pace_of(id));
             host
         });
         let hosts: Vec<Host> = hosts.collect();
         for host in &hosts {
-            checks.restarted(host.id, host.seen(), host.server.configuration());
+            checks.restarted(host.id, host.seen(), host.node.configuration());
         }
         let clients: Vec<Client> = requests::clients_of(&settings.clients, draw);
         let ends = hosts.len() + clients.len();

@@ -361,6 +361,6 @@ fn nobody_leaves_a_cluster_to_a_former_witness() {
         run.step_forward().expect("nothing stops it");
     }
     let leader = run.world().host(ServerId(3)).expect("of three");
-    assert!(leader.server().is_leader());
-    assert!(leader.server().configuration().is_voter(ServerId(3)));
+    assert!(leader.node().is_leader());
+    assert!(leader.node().configuration().is_voter(ServerId(3)));
 }

@@ -82,7 +82,7 @@ fn the_reader_compares_and_sets_and_reads_in_all_four_ways() {
     }
     assert_eq!(run.world().violations(), []);
     let leader = run.world().leader().expect("a leader");
-    let log = run.world().host(leader).expect("it").server().log();
+    let log = run.world().host(leader).expect("it").node().log();
     let reads = log.range(raftworks_sim::Index(1), log.last().index);
     let reads = reads.filter(|entry| match &entry.payload {
         Payload::Command(command) => command.to_string().ends_with('?'),
@@ -105,7 +105,7 @@ fn a_request_that_is_sent_again_gets_the_first_answer() {
         let leader = run.world().leader().expect("a leader");
         let host = run.world().host(leader).expect("it");
         (
-            host.server().log().last().index,
+            host.node().log().last().index,
             host.store().get("x").map(str::to_owned),
         )
     };

@@ -82,7 +82,7 @@ fn a_crash_loses_what_the_disk_has_not_finished() {
         run.world()
             .host(id)
             .expect("a host")
-            .server()
+            .node()
             .log()
             .last()
             .index
@@ -95,7 +95,7 @@ fn a_crash_loses_what_the_disk_has_not_finished() {
     act(&mut run, &format!("restart {id}"));
     assert_eq!(last(&run), before);
     assert_eq!(run.world().host(id).expect("a host").incarnation(), 1);
-    let server = run.world().host(id).expect("a host").server();
+    let server = run.world().host(id).expect("a host").node();
     assert_eq!(
         (server.role(), server.commit_index()),
         (Role::Follower, Index(0))
@@ -152,7 +152,7 @@ fn a_paused_server_does_nothing_and_then_all_that_was_due() {
             .iter()
             .any(|host| host.leads() && host.id() != id)
     });
-    let old = run.world().host(id).expect("a host").server();
+    let old = run.world().host(id).expect("a host").node();
     assert_eq!(
         (old.role(), old.term().0),
         (Role::Leader, 1),
@@ -162,7 +162,7 @@ fn a_paused_server_does_nothing_and_then_all_that_was_due() {
     until(&mut run, "the old one follows", |run| {
         run.world()
             .host(id)
-            .is_some_and(|host| host.server().role() == Role::Follower)
+            .is_some_and(|host| host.node().role() == Role::Follower)
     });
     assert!(run.moment() > paused_at);
     assert!(run.world().violations().is_empty());
@@ -195,10 +195,10 @@ fn one_direction_is_cut_and_the_other_works() {
         world.link(other, id).expect("a link").cut && !world.link(id, other).expect("a link").cut
     );
     // The follower hears the leader and stays calm; the leader hears nothing.
-    let before = run.world().host(other).expect("a host").server().term();
+    let before = run.world().host(other).expect("a host").node().term();
     run.seek_time(Time(2_000_000));
     assert_eq!(
-        run.world().host(other).expect("a host").server().term(),
+        run.world().host(other).expect("a host").node().term(),
         before
     );
     let heard = run.world().last_event().expect("an event").number;
@@ -292,7 +292,7 @@ fn a_write_to_a_follower_is_redirected_and_happens_once() {
     for host in run.world().hosts() {
         assert_eq!(host.store().get("colour"), Some("blue"));
         assert_eq!(
-            host.server().last_applied(),
+            host.node().last_applied(),
             Index(2),
             "once, after the no-op"
         );
@@ -308,9 +308,9 @@ fn a_client_survives_the_leader_and_its_write_has_no_second_effect() {
     let client = &world.clients()[1];
     assert!(client.completed() > 50);
     for host in world.hosts() {
-        let log = host.server().log();
+        let log = host.node().log();
         let mut latest = 0;
-        for entry in log.range(Index(1), host.server().last_applied()) {
+        for entry in log.range(Index(1), host.node().last_applied()) {
             // A repetition may be in the log twice; the session lets it act once.
             latest = entry
                 .command()
@@ -400,7 +400,7 @@ fn a_server_that_knows_of_no_configuration_takes_no_snapshot() {
     let mut run = run(text);
     let fourth = |run: &Run| {
         let host = run.world().host(ServerId(4)).expect("server 4");
-        let server = host.server();
+        let server = host.node();
         let knows = server.configuration().members().is_some();
         (knows, server.last_applied(), server.snapshot().is_some())
     };
@@ -428,7 +428,7 @@ fn a_limit_takes_no_followers_from_a_busy_leader() {
         let [.., too_many] = run.world().refused();
         assert!(too_many > 100, "seed {seed}: {too_many}");
         assert!(run.world().leader().is_some());
-        let terms = run.world().hosts().iter().map(|host| host.server().term());
+        let terms = run.world().hosts().iter().map(|host| host.node().term());
         assert_eq!(terms.max(), Some(raftworks_sim::Term(1)), "seed {seed}");
     }
 }

@@ -64,8 +64,8 @@ fn turns_say_what_each_server_is() {
                 .take_while(|turn| turn.number < moment || turn.time == Time(0))
                 .last();
             let last = last.expect("one for the beginning");
-            assert_eq!(last.role, host.is_up().then(|| host.server().role()));
-            assert_eq!(last.term, host.server().term());
+            assert_eq!(last.role, host.is_up().then(|| host.node().role()));
+            assert_eq!(last.term, host.node().term());
         }
     }
 }

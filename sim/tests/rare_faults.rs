@@ -63,14 +63,14 @@ fn last(run: &Run, id: ServerId) -> Index {
     run.world()
         .host(id)
         .expect("a host")
-        .server()
+        .node()
         .log()
         .last()
         .index
 }
 
 fn term(run: &Run) -> Term {
-    let terms = run.world().hosts().iter().map(|h| h.server().term());
+    let terms = run.world().hosts().iter().map(|h| h.node().term());
     terms.max().expect("servers")
 }
 

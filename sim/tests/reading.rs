@@ -130,7 +130,7 @@ fn commits_take_as_long_as_entries_waited_in_the_leaders_log() {
         let began = Time(commit.time.0 - us);
         let last = |moment| {
             let world = run.world_at(moment);
-            world.host(leader).unwrap().server().log().last().index
+            world.host(leader).unwrap().node().log().last().index
         };
         let from = run.outline().unwrap().moment_at(Time(began.0 - 1));
         let to = run.outline().unwrap().moment_at(began);
@@ -190,7 +190,7 @@ fn since_when_something_is_so() {
     let reached = |world: &raftworks_sim::World, place: usize| {
         let host = &world.hosts()[place % 5];
         let index = [10, 150, 300][place / 5];
-        host.server().stable_index().0 >= index
+        host.node().stable_index().0 >= index
     };
     let now: Vec<usize> = (0..15)
         .filter(|place| reached(run.world(), *place))

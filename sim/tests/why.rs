@@ -126,7 +126,7 @@ fn a_refused_vote_is_explained_by_what_the_voter_did_before() {
 fn a_candidate_in_a_minority_learns_who_is_missing_and_why() {
     let text = "servers 5\nat 500ms partition 1 2 | rest\nat 500ms crash 2\nuntil 3s\n";
     let mut run = run_of(text, 2_000_000);
-    while run.world().hosts()[0].server().role() != Role::Candidate {
+    while run.world().hosts()[0].node().role() != Role::Candidate {
         run.step_forward();
     }
     assert!(about_server(&run, ServerId(1)).contains(&Question::NotElected(ServerId(1))));
@@ -212,7 +212,7 @@ fn an_entry_without_a_majority_names_who_lacks_it_and_what_would_help() {
         .leader()
         .and_then(|id| run.world().host(id))
         .unwrap();
-    let index = leader.server().log().last().index;
+    let index = leader.node().log().last().index;
     assert!(
         about_cluster(&run).contains(&Question::Entry(index)),
         "{:?}",

@@ -95,7 +95,7 @@ pub fn compare(here: &Run, there: &Run) -> CompareView {
 }
 
 fn fields(host: &Host) -> Vec<(&'static str, String)> {
-    let server = host.server();
+    let server = host.node();
     let role = match (host.is_up(), host.is_paused()) {
         (false, _) => words::branches().down.to_owned(),
         (true, true) => words::branches().paused.to_owned(),

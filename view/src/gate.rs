@@ -58,7 +58,7 @@ fn is_stuck(world: &World) -> bool {
 fn committed(world: &World) -> Option<(Index, Term)> {
     let knows = world.hosts().iter().max_by_key(|host| host.committed())?;
     let index = knows.committed();
-    Some((index, knows.server().log().term_at(index)?))
+    Some((index, knows.node().log().term_at(index)?))
 }
 
 /// Whether somebody could lead who lacks this entry, or several can commit at the same time.
@@ -66,7 +66,7 @@ fn is_in_danger(world: &World, (index, term): (Index, Term)) -> bool {
     let outlook = Outlook::new(world);
     let commits = |host: &&Host| host.leads() && outlook.commits(host);
     let mut could_lead = world.hosts().iter().filter(|host| {
-        let (log, commit_index) = (host.server().log(), host.server().commit_index());
+        let (log, commit_index) = (host.node().log(), host.node().commit_index());
         // What a snapshot has taken in has no term any more.
         let has_it = log
             .term_at(index)

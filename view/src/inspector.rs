@@ -141,7 +141,7 @@ pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorV
 }
 
 fn server(host: &Host, now_us: u64) -> InspectorView {
-    let (core, words) = (host.server(), words::inspector());
+    let (core, words) = (host.node(), words::inspector());
     let or_none = |id: Option<ServerId>| id.map_or(words.nobody.to_owned(), |id| id.to_string());
     // A crash leaves what is on the disk.
     let in_memory = |index: Index| {
@@ -171,8 +171,8 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
             &&words.snapshot_to.with([&last, &size]),
         ));
     }
-    if let Some((snapshot, received)) = core.incoming_snapshot() {
-        let size = snapshot.size_bytes;
+    if let Some(snapshot) = core.incoming_snapshot() {
+        let (received, size) = (snapshot.received_bytes, snapshot.size_bytes);
         fields.push(field(
             words.receives,
             &&words.bytes_of.with([&received, &size]),
@@ -191,11 +191,11 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
     if core.role() == Role::Leader && host.is_up() {
         for progress in core.followers() {
             fields.push(Field {
-                name: words.server.with([&progress.id()]).into(),
+                name: words.server.with([&progress.id]).into(),
                 value: words.progress.with([
-                    &progress.match_index(),
-                    &progress.next_index(),
-                    &words::mode(progress),
+                    &progress.match_index,
+                    &progress.next_index,
+                    &words::mode(&progress),
                 ]),
             });
         }
@@ -219,7 +219,7 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
 
 /// A server that starts no elections has no timer.
 fn timer(host: &Host, now_us: u64) -> Option<Field> {
-    let core = host.server();
+    let core = host.node();
     let now = host.clock().shows(Time(now_us));
     let (left, words) = (core.timer()?.0.saturating_sub(now.0), words::inspector());
     let name = if core.is_leader() {

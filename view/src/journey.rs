@@ -40,7 +40,7 @@ pub struct JourneyView {
 }
 
 fn stand(world: &World, id: ServerId, index: Index, term: Term) -> Stand {
-    let Some(server) = world.host(id).map(raftworks_sim::Host::server) else {
+    let Some(server) = world.host(id).map(raftworks_sim::Host::node) else {
         return Stand::Nothing;
     };
     if index < server.log().base().index {
@@ -58,14 +58,14 @@ fn stand(world: &World, id: ServerId, index: Index, term: Term) -> Stand {
 pub fn journey(run: &Run, id: ServerId, index: u64) -> Option<JourneyView> {
     let world = run.world();
     let index = Index(index);
-    let entry = world.host(id)?.server().log().get(index)?;
+    let entry = world.host(id)?.node().log().get(index)?;
     let term = entry.term;
     let ids: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
     let knows = |world: &World| {
         let hosts = world.hosts().iter();
-        let mut knowing = hosts.filter(|host| host.server().commit_index() >= index);
+        let mut knowing = hosts.filter(|host| host.node().commit_index() >= index);
         knowing.any(|host| {
-            let log = host.server().log();
+            let log = host.node().log();
             log.term_at(index).is_none_or(|own| own == term)
         })
     };
@@ -110,7 +110,7 @@ mod tests {
         let mut run = run_of(text, 3_000_000);
         run.seek_time(Time(2_600_000));
         let leader = run.world().leader().unwrap();
-        let server = run.world().host(leader).unwrap().server();
+        let server = run.world().host(leader).unwrap().node();
         let last = server.commit_index().0;
         assert!(last > 8, "{last}");
         for index in [1, last / 2, last] {
@@ -119,7 +119,7 @@ mod tests {
                 .world()
                 .host(leader)
                 .unwrap()
-                .server()
+                .node()
                 .log()
                 .term_at(Index(index));
             let holds = |world: &World, id| stand(world, id, Index(index), term.unwrap());

@@ -79,7 +79,7 @@ pub fn columns_needed(world: &World) -> u64 {
 
 fn longest(world: &World) -> u64 {
     let hosts = world.hosts().iter();
-    let lengths = hosts.map(|host| host.server().log().last().index.0);
+    let lengths = hosts.map(|host| host.node().log().last().index.0);
     lengths.max().unwrap_or(0)
 }
 
@@ -120,15 +120,14 @@ pub fn rows(
 }
 
 fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> RowView {
-    let server = host.server();
-    let known = leader.map(|leader| leader.server().followers());
-    let progress = known.and_then(|all| all.iter().find(|p| p.id() == host.id()));
+    let server = host.node();
+    let progress = leader.and_then(|leader| leader.node().follower(host.id()));
     let cells = (first..first + columns).map(|index| CellView {
         index,
         entry: entry(host, Index(index)),
         in_snapshot: index <= server.log().base().index.0,
-        is_match: progress.is_some_and(|p| p.match_index().0 == index),
-        is_next: progress.is_some_and(|p| p.next_index().0 == index),
+        is_match: progress.is_some_and(|p| p.match_index.0 == index),
+        is_next: progress.is_some_and(|p| p.next_index.0 == index),
         is_commit: server.commit_index().0 == index,
         is_applied: server.last_applied().0 == index,
     });
@@ -137,7 +136,7 @@ fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> RowView 
         server.last_applied(),
         server.log().last().index,
     ];
-    let known = progress.map(|p| [p.match_index().0, p.next_index().0]);
+    let known = progress.map(|p| [p.match_index.0, p.next_index.0]);
     RowView {
         id: host.id(),
         role: role_of(host),
@@ -149,7 +148,7 @@ fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> RowView 
 
 /// What a server is, where a line about it says so: nothing of a follower.
 pub(crate) fn role_of(host: &Host) -> &'static str {
-    match (host.is_up(), host.server().role()) {
+    match (host.is_up(), host.node().role()) {
         (false, _) => words::stage().down,
         (true, Role::Follower) => "",
         (true, Role::Candidate) => words::stage().short_candidate,
@@ -159,7 +158,7 @@ pub(crate) fn role_of(host: &Host) -> &'static str {
 }
 
 fn entry(host: &Host, index: Index) -> Option<EntryView> {
-    let server = host.server();
+    let server = host.node();
     let entry = server.log().get(index)?;
     let committed = index <= host.committed();
     let durable = index <= server.stable_index();
@@ -207,7 +206,7 @@ mod tests {
             assert_eq!(row.cells.iter().filter(|cell| cell.is_next).count(), 1);
         }
         for (row, host) in view.rows.iter().zip(run.world().hosts()) {
-            let commit = host.server().commit_index().0;
+            let commit = host.node().commit_index().0;
             let drawn = row.cells.iter().filter(|cell| cell.is_commit);
             assert!(drawn.map(|cell| cell.index).eq([commit]), "{}", row.title);
             assert_eq!(row.cells.iter().filter(|cell| cell.is_applied).count(), 1);

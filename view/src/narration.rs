@@ -71,7 +71,7 @@ pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
     paper.extend(last.map(|event| words::numbered_event(event.number)));
     paper.retain(|part| !part.is_empty());
     let leader = world.leader().and_then(|id| world.host(id));
-    let term = leader.map_or(Term(0), |host| host.server().term());
+    let term = leader.map_or(Term(0), |host| host.node().term());
     let mut narration = Narration {
         voice: Voice::Event,
         headline: event.text,

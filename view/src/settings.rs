@@ -54,20 +54,19 @@ pub fn part(configuration: &Configuration, id: ServerId) -> Part {
 pub fn governing(world: &World) -> Option<&Configuration> {
     let leader = world.leader().and_then(|id| world.host(id));
     let furthest = || {
-        let knows = |host: &&Host| host.server().configuration().members().is_some();
+        let knows = |host: &&Host| host.node().configuration().members().is_some();
         let hosts = world.hosts().iter().filter(knows);
-        hosts.max_by_key(|host| host.server().log().last())
+        hosts.max_by_key(|host| host.node().log().last())
     };
     let host = leader.or_else(furthest)?;
-    Some(host.server().configuration())
+    Some(host.node().configuration())
 }
 
 /// Whether the leader does not count this server any more.
 pub fn regressed(world: &World, id: ServerId) -> bool {
     let leader = world.leader().and_then(|leader| world.host(leader));
-    let followers = leader.map(|leader| leader.server().followers());
-    let mut all = followers.unwrap_or_default().iter();
-    all.any(|progress| progress.id() == id && progress.mode() == Mode::Regressed)
+    let progress = leader.and_then(|leader| leader.node().follower(id));
+    progress.is_some_and(|progress| progress.mode == Mode::Regressed)
 }
 
 /// Who takes part.

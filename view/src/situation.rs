@@ -334,14 +334,14 @@ fn disturbance(world: &World, restless: &[ServerId]) -> String {
 
 /// Whether servers that hear a leader refuse to vote.
 fn is_protected(world: &World) -> bool {
-    let mut configs = world.hosts().iter().map(|host| host.server().config());
+    let mut configs = world.hosts().iter().map(|host| host.node().config());
     configs.all(|config| config.pre_vote || config.leader_stickiness)
 }
 
 /// Whether a leader steps down that hears from no quorum.
 fn checks_quorum(world: &World, leader: ServerId) -> bool {
     let host = world.host(leader);
-    host.is_some_and(|host| host.server().config().check_quorum)
+    host.is_some_and(|host| host.node().config().check_quorum)
 }
 
 /// Leaders on the wrong side of a cut.

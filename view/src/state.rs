@@ -79,7 +79,7 @@ pub fn state(run: &Run) -> StateView {
     let first = hosts
         .iter()
         .filter(|host| host.is_up())
-        .max_by_key(|host| (host.server().last_applied(), std::cmp::Reverse(host.id())));
+        .max_by_key(|host| (host.node().last_applied(), std::cmp::Reverse(host.id())));
     let pending: Vec<BTreeMap<String, PendingView>> = hosts.iter().map(pending_of).collect();
     let mut names: BTreeSet<&str> = BTreeSet::new();
     for (host, pending) in hosts.iter().zip(&pending) {
@@ -137,7 +137,7 @@ fn row(
 
 /// The last write to each key that a server has not applied.
 fn pending_of(host: &Host) -> BTreeMap<String, PendingView> {
-    let server = host.server();
+    let server = host.node();
     let log = server.log();
     let last = log.last().index.0;
     let first = (server.last_applied().0 + 1).max(last.saturating_sub(MOST_PENDING));
@@ -200,7 +200,7 @@ mod tests {
             for (cell, host) in row.cells.iter().zip(run.world().hosts()) {
                 if let Some(pending) = &cell.pending {
                     assert!(pending.text.contains("blue") && cell.value.is_none());
-                    assert!(host.server().last_applied().0 < pending.index);
+                    assert!(host.node().last_applied().0 < pending.index);
                     uncommitted |= !pending.committed;
                 }
             }

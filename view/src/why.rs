@@ -52,7 +52,7 @@ pub fn questions(run: &Run, selection: Selection) -> Vec<Question> {
                 .world()
                 .host(id)
                 .filter(|host| host.is_up() && !host.leads());
-            if let Some(leader) = host.and_then(|host| host.server().leader()) {
+            if let Some(leader) = host.and_then(|host| host.node().leader()) {
                 let elected = Question::Election(leader);
                 questions.extend(
                     about_server(run, leader)

@@ -65,7 +65,7 @@ pub fn print_commits() {
         let begin = ThreadTime::now();
         let committed = |world: &World| {
             let hosts = world.hosts().iter();
-            hosts.map(|host| host.server().commit_index().0).max()
+            hosts.map(|host| host.node().commit_index().0).max()
         };
         while committed(&world) < Some(COMMITS) {
             assert!(world.step().is_some(), "it goes on");

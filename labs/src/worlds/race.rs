@@ -286,7 +286,7 @@ impl Machines {
 
     /// Notes what an entry carries, unless that was in the log before.
     fn read(&mut self, world: &World, server: ServerId, index: Index) {
-        let log = world.host(server).map(|host| host.server().log());
+        let log = world.host(server).map(|host| host.node().log());
         let command = log.and_then(|log| log.get(index)?.command());
         let place = command.and_then(|it| self.places.get(&(it.client(), it.sequence())));
         if let Some(place) = place.filter(|place| self.course.requests[**place].effect.is_none()) {

@@ -16,7 +16,7 @@ impl Outlook<'_> {
     /// the next leader, before what is only a part of it. Empty when nothing is wrong.
     pub fn remedies(&self) -> Vec<Action> {
         let best = self.best_placed().and_then(|id| self.world.host(id));
-        let members = best.map(|host| host.server().configuration());
+        let members = best.map(|host| host.node().configuration());
         let counts = |host: &&Host| members.is_some_and(|members| members.contains(host.id()));
         let hosts = self.world.hosts().iter();
         let mut single: Vec<Action> = hosts.filter(counts).filter_map(mend).collect();
@@ -87,8 +87,8 @@ fn stands(host: &Host) -> bool {
 
 /// Lets a server count again that its leader does not believe any more.
 fn readmit(host: &Host) -> Option<Action> {
-    let mut followers = host.server().followers().iter();
-    let forgetful = followers.find(|follower| follower.mode() == Mode::Regressed)?;
-    let id: ServerId = forgetful.id();
+    let mut followers = host.node().followers();
+    let forgetful = followers.find(|follower| follower.mode == Mode::Regressed)?;
+    let id: ServerId = forgetful.id;
     Some(Action::Readmit(Selector::Server(id)))
 }

@@ -220,7 +220,7 @@ fn is_so(condition: &Condition, world: &World) -> bool {
             world.resolve(who).iter().any(leads)
         }
         Condition::Committed { index, at } => {
-            holds_at(at, world, |host| host.server().commit_index() >= *index)
+            holds_at(at, world, |host| host.node().commit_index() >= *index)
         }
         Condition::Value { key, value, at } => {
             holds_at(at, world, |host| host.store().get(key) == Some(value))
@@ -229,9 +229,9 @@ fn is_so(condition: &Condition, world: &World) -> bool {
             .host(*server)
             .is_some_and(|host| log_terms(host).eq(terms.iter().copied())),
         Condition::Converged => converged(world),
-        Condition::Term(term) => world.hosts().iter().any(|h| h.server().term() >= *term),
+        Condition::Term(term) => world.hosts().iter().any(|h| h.node().term() >= *term),
         Condition::Voters(voters) => leading(world).is_some_and(|host| {
-            let server = host.server();
+            let server = host.node();
             let configuration = server.configuration();
             let mut voters = voters.clone();
             sort_few_by_key(&mut voters, |&id| id);
@@ -239,7 +239,7 @@ fn is_so(condition: &Condition, world: &World) -> bool {
                 && !configuration.is_joint()
                 && configuration.voters() == voters
         }),
-        Condition::Joint => leading(world).is_some_and(|h| h.server().configuration().is_joint()),
+        Condition::Joint => leading(world).is_some_and(|h| h.node().configuration().is_joint()),
         Condition::Answer { key, value } => {
             let last = world.clients().first().and_then(Client::last_completed);
             last.is_some_and(|(ask, answer)| match answer {
@@ -285,7 +285,7 @@ fn leading(world: &World) -> Option<&Host> {
 fn converged(world: &World) -> bool {
     // Who takes no part in the cluster has no log to share.
     let takes_part = |host: &&Host| {
-        leading(world).is_none_or(|leader| leader.server().configuration().contains(host.id()))
+        leading(world).is_none_or(|leader| leader.node().configuration().contains(host.id()))
     };
     let mut up = world
         .hosts()
@@ -295,17 +295,17 @@ fn converged(world: &World) -> bool {
     let Some(first) = up.next() else {
         return false;
     };
-    let last = first.server().log().last();
+    let last = first.node().log().last();
     let mut all = std::iter::once(first).chain(up);
     all.all(|host| {
-        let server = host.server();
+        let server = host.node();
         server.log().last() == last && server.last_applied() == last.index
     })
 }
 
 /// The terms of the entries in its log.
 fn log_terms(host: &Host) -> impl Iterator<Item = Term> + '_ {
-    let log = host.server().log();
+    let log = host.node().log();
     let entries = log.range(Index(1), log.last().index);
     entries.map(|entry| entry.term)
 }
@@ -320,7 +320,7 @@ fn instead(condition: &Condition, world: &World, count: u32) -> Instead {
     let each = |of: &dyn Fn(&Host) -> State| Instead::Servers(states(of));
     match condition {
         Condition::Leader(_) => Instead::Leader(world.leader()),
-        Condition::Committed { .. } => each(&|host| State::Committed(host.server().commit_index())),
+        Condition::Committed { .. } => each(&|host| State::Committed(host.node().commit_index())),
         Condition::Value { key, .. } => each(&|host| {
             let value = host.store().get(key).unwrap_or(NOTHING);
             State::Value(format!("{key}={value}"))
@@ -331,10 +331,10 @@ fn instead(condition: &Condition, world: &World, count: u32) -> Instead {
             Instead::Servers(vec![(*server, host.map(terms))])
         }
         Condition::Converged => each(&|host| {
-            let server = host.server();
+            let server = host.node();
             State::Log(server.log().last(), server.last_applied())
         }),
-        Condition::Term(_) => each(&|host| State::Term(host.server().term())),
+        Condition::Term(_) => each(&|host| State::Term(host.node().term())),
         Condition::Voters(_) | Condition::Joint if leading(world).is_none() => {
             Instead::Leaderless(states(&voters_of))
         }
@@ -358,7 +358,7 @@ fn instead(condition: &Condition, world: &World, count: u32) -> Instead {
 }
 
 fn voters_of(host: &Host) -> State {
-    let server = host.server();
+    let server = host.node();
     let configuration = server.configuration();
     let stage = if configuration.is_joint() {
         Stage::Joint

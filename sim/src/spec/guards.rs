@@ -145,7 +145,7 @@ fn role(old: &Node, new: &Node, timed_out: bool, host: &Host, event: &Event) -> 
         // A leader without a quorum, or without a part in what is committed.
         Role::Follower if old.role == Role::Leader => {
             let deadline = matches!(event.kind, EventKind::DeadlinePassed { .. });
-            deadline || !host.server().configuration().is_voter(host.id())
+            deadline || !host.node().configuration().is_voter(host.id())
         }
         Role::Follower => false,
     }
@@ -157,7 +157,7 @@ fn become_leader(old: &Node, new: &Node, timed_out: bool, host: &Host) -> bool {
     let own = host.disk().hard_state() == new.hard_state;
     let has = |id: ServerId| (id == me && own) || new.votes.contains(&id);
     let candidate = old.role == Role::Candidate && old.term() == new.term();
-    (candidate || timed_out) && decides(host.server().configuration(), &has, true)
+    (candidate || timed_out) && decides(host.node().configuration(), &has, true)
 }
 
 fn decides(configuration: &Configuration, has: &impl Fn(ServerId) -> bool, election: bool) -> bool {
@@ -247,12 +247,11 @@ fn commit(old: &Node, new: &Node, host: &Host, message: Option<&Message<Command>
 
 /// A quorum has it, and it is of the leader's own term (§5.4.2).
 fn counted(new: &Node, host: &Host) -> bool {
-    let server = host.server();
+    let server = host.node();
     let has = |id: ServerId| {
-        let followers = server.followers().iter();
-        let mut of = followers.filter(|follower| follower.id() == id);
+        let follower = server.follower(id);
         let own = id == host.id() && server.stable_index() >= new.commit;
-        own || of.any(|follower| follower.match_index() >= new.commit)
+        own || follower.is_some_and(|follower| follower.match_index >= new.commit)
     };
     let configuration = server.configuration();
     // It may have been the joint one that was left by this.

@@ -71,7 +71,7 @@ impl EtcdTrace {
 
 impl Model {
     fn of(host: &Host) -> Model {
-        let server = host.server();
+        let server = host.node();
         Model {
             id: host.id(),
             up: host.is_up(),
@@ -136,7 +136,7 @@ impl Model {
             }
         }
         self.tell_applied(host, event, out);
-        let server = host.server();
+        let server = host.node();
         // What no note says is as it is now.
         self.role = server.role();
         self.term = server.term();
@@ -186,7 +186,7 @@ impl Model {
             }
             EventKind::Written { server, .. } if *server == self.id => {
                 // A leader's own disk acknowledges, as followers do.
-                let stable = host.server().stable_index();
+                let stable = host.node().stable_index();
                 if self.role == Role::Leader && stable > self.stable {
                     let message = EtcdMessage {
                         index: stable.0,
@@ -250,7 +250,7 @@ impl Model {
     }
 
     fn tell_appended(&mut self, first: Index, last: Index, host: &Host, out: &mut Vec<EtcdEvent>) {
-        for entry in host.server().log().range(first, last) {
+        for entry in host.node().log().range(first, last) {
             if self.role == Role::Leader {
                 out.push(self.proposed(entry));
             }
@@ -291,7 +291,7 @@ impl Model {
                     first,
                     last,
                 } if *server == self.id => {
-                    for entry in host.server().log().range(*first, *last) {
+                    for entry in host.node().log().range(*first, *last) {
                         if let Payload::Configuration(configuration) = &entry.payload {
                             let [new, _] = names_of(configuration);
                             out.push(EtcdEvent {
@@ -303,7 +303,7 @@ impl Model {
                     }
                 }
                 Effect::Restored { server, .. } if *server == self.id => {
-                    self.applied = host.server().configuration().clone();
+                    self.applied = host.node().configuration().clone();
                 }
                 _ => {}
             }

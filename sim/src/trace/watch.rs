@@ -38,7 +38,7 @@ impl Watch {
     pub fn new(world: &World) -> (Watch, Vec<Observation>) {
         let mut first = Vec::new();
         let seen = world.hosts().iter().map(|host| {
-            let members = members_of(host.server().configuration());
+            let members = members_of(host.node().configuration());
             let seen = Seen::of(host, Arc::from(host.id().to_string()), members);
             first.push(started(host, &seen, world));
             seen
@@ -60,7 +60,7 @@ impl Watch {
                 now.wiped = before.wiped || wiped(event, host.id());
                 None
             } else if !before.up || before.incarnation != now.incarnation {
-                now.members = members_of(host.server().configuration());
+                now.members = members_of(host.node().configuration());
                 Some(Observation {
                     wiped: before.wiped,
                     ..started(host, &now, world)
@@ -77,7 +77,7 @@ impl Watch {
 
 impl Seen {
     fn of(host: &Host, name: Name, members: Arc<[Voters]>) -> Seen {
-        let server = host.server();
+        let server = host.node();
         // A vote counts, and is told to anybody, when it is on the disk.
         let durable = host.disk().hard_state();
         let voted_for = durable.voted_for.filter(|_| durable.term == server.term());
@@ -147,7 +147,7 @@ fn changed(
     }
     if first.is_some() || installed {
         // Members change with the log only.
-        now.members = members_of(host.server().configuration());
+        now.members = members_of(host.node().configuration());
     }
     let mut applied = Vec::new();
     for effect in &event.effects {
@@ -158,7 +158,7 @@ fn changed(
         } = effect
             && *server == host.id()
         {
-            let entries = host.server().log().range(*first, *last);
+            let entries = host.node().log().range(*first, *last);
             // A witness applies nothing.
             let entries = entries.filter(|entry| entry.payload != Payload::Omitted);
             applied.extend(entries.map(|entry| Applied {
@@ -198,7 +198,7 @@ fn plain(now: &Seen, world: &World) -> Observation {
 
 /// The end of a server's log, from this index or from where it was compacted on.
 fn log_from(host: &Host, first: Index) -> LogPart {
-    let log = host.server().log();
+    let log = host.node().log();
     let from = first.max(log.base().index.next());
     let entries = log.range(from, log.last().index);
     LogPart {
@@ -209,7 +209,7 @@ fn log_from(host: &Host, first: Index) -> LogPart {
 
 /// Where a log begins that does not begin at index 1.
 fn snapshot_of(host: &Host) -> Option<SnapshotEnd> {
-    let base = host.server().log().base();
+    let base = host.node().log().base();
     (base.index > Index(0)).then_some(SnapshotEnd {
         index: base.index.0,
         term: base.term.0,

@@ -48,7 +48,7 @@ pub fn whereabouts(world: &World, client: &Client) -> Option<Whereabouts> {
     let (id, sequence) = (client.id(), client.current()?.invocation.sequence());
     // Of several that have it, the one of the highest term can do the most for it.
     let mut hosts: Vec<&Host> = world.hosts().iter().filter(|host| host.is_up()).collect();
-    sort_few_by_key(&mut hosts, |host| std::cmp::Reverse(host.server().term()));
+    sort_few_by_key(&mut hosts, |host| std::cmp::Reverse(host.node().term()));
     let held = hosts.iter().find_map(|host| {
         let mut waits = host.waiting.iter();
         let mine = waits.find(|(_, waiting)| waiting.client == id && waiting.sequence == sequence);
@@ -60,7 +60,7 @@ pub fn whereabouts(world: &World, client: &Client) -> Option<Whereabouts> {
             let mut reading = host.reading.iter();
             let mine =
                 reading.find(|reading| reading.client == id && reading.sequence == sequence)?;
-            let (server, status) = (host.id(), host.server().read_status(mine.read));
+            let (server, status) = (host.id(), host.node().read_status(mine.read));
             Some(Whereabouts::Read { server, status })
         })
     };
@@ -111,7 +111,7 @@ pub(super) fn waiting(run: &Run, id: ClientId) -> Vec<Step> {
         Some(Whereabouts::InLog { server, index }) => {
             steps.push(step(None, Fact::InLog { server, index }));
             steps.extend(entry(run, index));
-            let applied = world.host(server).map(|host| host.server().last_applied());
+            let applied = world.host(server).map(|host| host.node().last_applied());
             if let Some(applied) = applied.filter(|_| index <= super::committed(run)) {
                 let fact = Fact::WaitsToApply {
                     server,
@@ -199,7 +199,7 @@ pub(super) fn stale(run: &Run, id: ClientId) -> Vec<Step> {
         return Vec::new();
     };
     let then = run.world_at(answered + 1);
-    let commits = then.hosts().iter().map(|host| host.server().commit_index());
+    let commits = then.hosts().iter().map(|host| host.node().commit_index());
     let fact = Fact::ReadSaw {
         applied: *applied,
         committed: commits.max().unwrap_or(Index(0)),

@@ -259,7 +259,7 @@ fn serves(run: &Run) -> bool {
 /// forgotten it (Figure 2, volatile state), and it stays so all the same.
 fn committed(run: &Run) -> Index {
     let hosts = run.world().hosts().iter();
-    let known = hosts.map(|host| host.server().commit_index()).max();
+    let known = hosts.map(|host| host.node().commit_index()).max();
     let commits = run.outline().map(|outline| outline.pulse().commits());
     let latest = commits.and_then(|commits| {
         let before = commits.partition_point(|commit| commit.number < run.moment());
@@ -273,7 +273,7 @@ fn committed(run: &Run) -> Index {
 /// The first entry of a server that is not committed.
 fn open_entry(run: &Run, host: &Host) -> Option<Index> {
     let next = committed(run).next();
-    (next <= host.server().log().last().index).then_some(next)
+    (next <= host.node().log().last().index).then_some(next)
 }
 
 /// What can be asked about a server, what matters most first: what it is now, and then
@@ -287,7 +287,7 @@ pub fn about_server(run: &Run, id: ServerId) -> Vec<Question> {
         let down = Question::Down(id);
         return [Some(down), open].into_iter().flatten().collect();
     }
-    let candidate = matches!(host.server().role(), Role::Candidate | Role::PreCandidate);
+    let candidate = matches!(host.node().role(), Role::Candidate | Role::PreCandidate);
     let candidate = candidate.then_some(Question::NotElected(id));
     let silence = (!serves(run)).then_some(Question::Silence);
     let now = candidate.into_iter().chain(silence);
@@ -401,5 +401,5 @@ fn happened(run: &Run, number: u64) -> Option<Step> {
 
 /// How an entry stands on the server that leads.
 fn status(run: &Run, leader: ServerId, index: Index) -> Option<CommitStatus> {
-    Some(run.world().host(leader)?.server().commit_status(index))
+    Some(run.world().host(leader)?.node().commit_status(index))
 }

@@ -1,7 +1,7 @@
 //! Which quorum is missing, who is missing in it and why, and what would restore
 //! it.
 
-use raftworks_core::{CommitStatus, Index, Mode, Progress, ServerId};
+use raftworks_core::{CommitStatus, Index, Mode, ServerId};
 
 use super::{
     Fact, Need, Obstacle, Question, Step, ask, happened, lane_of, last_before, last_done, status,
@@ -51,7 +51,7 @@ pub(super) fn entry(run: &Run, index: Index) -> Vec<Step> {
 /// the new one needs.
 fn needed_to_commit(run: &Run, leader: ServerId) -> usize {
     let host = run.world().host(leader);
-    let members = host.and_then(|host| host.server().configuration().members());
+    let members = host.and_then(|host| host.node().configuration().members());
     members.map_or(0, |members| members.quorums().commit)
 }
 
@@ -74,7 +74,7 @@ fn committed(run: &Run, index: Index) -> Vec<Step> {
 
 /// Why a candidate has not won.
 pub(super) fn not_elected(run: &Run, id: ServerId) -> Vec<Step> {
-    let Some(server) = run.world().host(id).map(Host::server) else {
+    let Some(server) = run.world().host(id).map(Host::node) else {
         return Vec::new();
     };
     let voters = server.configuration().voters();
@@ -140,7 +140,7 @@ pub(super) fn silence(run: &Run) -> Vec<Step> {
         return steps;
     };
     let id = best.id();
-    if !best.server().may_campaign() && best.server().configuration().is_voter(id) {
+    if !best.node().may_campaign() && best.node().configuration().is_voter(id) {
         steps.push(step(None, Fact::MayNotLead(id)));
         if !world
             .hosts()
@@ -150,7 +150,7 @@ pub(super) fn silence(run: &Run) -> Vec<Step> {
             return steps;
         }
     }
-    let configuration = best.server().configuration();
+    let configuration = best.node().configuration();
     let votes = |&voter: &ServerId| outlook.obstacle(id, voter, Service::Vote).is_none();
     let voters = configuration.voters().iter().copied();
     let (have, missing): (Vec<ServerId>, Vec<ServerId>) = voters.partition(votes);
@@ -176,7 +176,7 @@ fn without_quorum(run: &Run, outlook: Outlook<'_>, leader: ServerId) -> Vec<Step
         return Vec::new();
     };
     let stores = |id| outlook.obstacle(leader, id, Service::Store).is_none();
-    let configuration = host.server().configuration();
+    let configuration = host.node().configuration();
     let missing = configuration.missing(stores);
     if missing.is_empty() {
         // The others would do: it is the leader itself that stands still.
@@ -255,14 +255,9 @@ pub(super) fn obstacle(run: &Run, from: ServerId, server: ServerId) -> Step {
 
 /// Both run and can talk: what is under way between them?
 fn patience(world: &World, from: ServerId, host: &Host) -> Obstacle {
-    let leader = world.host(from).map(Host::server);
-    let mut followers = leader
-        .map(|server| server.followers().iter())
-        .into_iter()
-        .flatten();
-    let mode = followers
-        .find(|follower| follower.id() == host.id())
-        .map(Progress::mode);
+    let leader = world.host(from).map(Host::node);
+    let progress = leader.and_then(|leader| leader.follower(host.id()));
+    let mode = progress.map(|progress| progress.mode);
     let ends = (Address::Server(from), Address::Server(host.id()));
     let between = |a: Address, b: Address| (a, b) == ends || (b, a) == ends;
     let mut flights = world.flights();

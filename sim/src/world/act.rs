@@ -1,14 +1,14 @@
 //! What readers and scenarios do to the cluster.
 
-use raftworks_core::{HardState, Server, ServerId, Time};
+use raftworks_core::{HardState, ServerId, Time};
 
 use super::World;
 use crate::action::{Action, Author, MemberChange, Selector, Skipped};
-use crate::command::Command;
 use crate::event::EventKind;
 use crate::flight::{Address, Fate, MessageId};
-use crate::host::{Notes, start_server};
+use crate::host::start_node;
 use crate::link::Link;
+use crate::node::{NodeInput, NodeReply};
 use crate::settings::MemberSettings;
 
 /// Servers, as the selectors of an action meant them.
@@ -150,10 +150,10 @@ impl World {
             Action::Pause(_) => self.each(first, World::pause),
             Action::Resume(_) => self.each(first, World::resume),
             Action::TimeOut(_) => self.each(first, |world, place| {
-                world.start_election(place, Server::time_out)
+                world.start_election(place, NodeInput::TimeOut)
             }),
             Action::Campaign(_) => self.each(first, |world, place| {
-                world.start_election(place, Server::campaign)
+                world.start_election(place, NodeInput::Campaign)
             }),
             Action::Cut { .. } => {
                 self.each_link(groups, |link| !std::mem::replace(&mut link.cut, true))
@@ -260,7 +260,7 @@ impl World {
         self.start_from_disk(place);
         if !self.settings.options.rules.never_any() {
             // One that takes its log for committed applies it before it hears of any leader.
-            self.drive(place, |_, _| {});
+            self.drain_outputs(place);
         }
         true
     }
@@ -268,7 +268,7 @@ impl World {
     pub(super) fn start_from_disk(&mut self, place: usize) {
         let host = &mut self.hosts[place];
         let settings = &*self.settings;
-        host.server = start_server(
+        host.node = start_node(
             settings,
             host.id,
             host.incarnation,
@@ -277,9 +277,9 @@ impl World {
             host.clock.shows(self.now),
         );
         host.applying = None;
-        host.set_pace(settings.pace_of(host.id));
+        host.set_pace(self.now, settings.pace_of(host.id));
         self.checks
-            .restarted(host.id, host.seen(), host.server.configuration());
+            .restarted(host.id, host.seen(), host.node.configuration());
     }
 
     fn wipe(&mut self, place: usize) -> bool {
@@ -317,18 +317,12 @@ impl World {
         }
     }
 
-    fn start_election(
-        &mut self,
-        place: usize,
-        start: fn(&mut Server<Command, Notes>, Time) -> bool,
-    ) -> bool {
+    fn start_election(&mut self, place: usize, input: NodeInput) -> bool {
         let host = &self.hosts[place];
-        if !host.up || host.paused || host.server.is_leader() || !host.server.may_campaign() {
+        if !host.up || host.paused || host.node.is_leader() || !host.node.may_campaign() {
             return false;
         }
-        let mut has_begun = false;
-        self.drive(place, |server, now| has_begun = start(server, now));
-        has_begun
+        self.drive(place, input) == NodeReply::Accepted
     }
 
     /// Cuts these servers off from all others, whose links stay as they are.

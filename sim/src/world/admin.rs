@@ -9,6 +9,7 @@ use super::World;
 use crate::action::{MemberChange, Selector, Skipped};
 use crate::disk::{Disk, PendingWrite};
 use crate::host::{Host, members_of};
+use crate::node::{NodeInput, NodeReply};
 use crate::refusal::Refusal;
 use crate::settings::{MemberSettings, Setting};
 
@@ -27,11 +28,7 @@ impl World {
             // Whoever does not lead says so.
             None => id,
         };
-        let mut outcome = Ok(());
-        self.drive(by, |server, now| {
-            outcome = server.transfer_leadership(now, target);
-        });
-        outcome.map_err(|refusal| Skipped::Refused(Refusal::Transfer(refusal)))
+        self.run_operator_request(by, NodeInput::TransferLeadership(target))
     }
 
     pub(super) fn change_members(
@@ -44,14 +41,7 @@ impl World {
         };
         let by = self.running(asked)?;
         let change = change_of(change, who)?;
-        let mut refusal = None;
-        self.drive(by, |server, now| {
-            refusal = server.change_configuration(now, change).err();
-        });
-        match refusal {
-            None => Ok(()),
-            Some(refusal) => Err(Skipped::Refused(Refusal::Change(refusal))),
-        }
+        self.run_operator_request(by, NodeInput::ChangeMembership(change))
     }
 
     /// A server is stopped and starts again with these members, whoever else there was.
@@ -72,7 +62,7 @@ impl World {
             return Err(Skipped::Unreadable(id));
         }
         // Its log will be the newest: nobody else could be elected.
-        let server = &self.hosts[place].server;
+        let server = &self.hosts[place].node;
         let leads = members.voters().contains(&id) && !members.witnesses().contains(&id);
         if !leads || !server.has_commands() || !server.config().campaigns {
             return Err(Skipped::NotPossible(crate::action::Hindrance::MayNotLead(
@@ -110,7 +100,7 @@ impl World {
             return false;
         }
         // What it asks its disk for.
-        self.drive(place, |_, _| {});
+        self.drain_outputs(place);
         true
     }
 
@@ -118,13 +108,10 @@ impl World {
     pub(super) fn readmit(&mut self, servers: &[ServerId]) -> Result<(), Skipped> {
         let leader = self.leader();
         let leader = leader.ok_or(Skipped::Nobody(Selector::Leader))?;
-        let mut did = false;
-        self.drive(World::place_of(leader), |server, _| {
-            for &id in servers {
-                did |= server.readmit(id);
-            }
-        });
-        did.then_some(()).ok_or(Skipped::NothingToDo)
+        self.run_operator_request(
+            World::place_of(leader),
+            NodeInput::Readmit(servers.to_vec()),
+        )
     }
 
     /// Changes an option everywhere, also on servers that are down.
@@ -142,11 +129,20 @@ impl World {
         self.look_after_wire();
         for host in &mut self.hosts {
             let config = self.settings.config_of(host.id);
-            let taken = host.server.reconfigure(config);
-            debug_assert!(taken.is_ok(), "it was checked");
-            host.set_pace(self.settings.pace_of(host.id));
+            let reply = host.step(self.now, NodeInput::SetConfig(config));
+            debug_assert_eq!(reply, NodeReply::Accepted, "it was checked");
+            host.set_pace(self.now, self.settings.pace_of(host.id));
         }
         Ok(())
+    }
+
+    /// Passes an operator's request to a node, and converts a refusal into a reason for skipping.
+    fn run_operator_request(&mut self, place: usize, input: NodeInput) -> Result<(), Skipped> {
+        match self.drive(place, input) {
+            NodeReply::Refused(refusal) => Err(Skipped::Refused(refusal)),
+            NodeReply::Ignored => Err(Skipped::NothingToDo),
+            _ => Ok(()),
+        }
     }
 
     /// The first of these that runs.

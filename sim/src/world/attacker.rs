@@ -341,7 +341,7 @@ impl World {
         let Some(host) = self.host(ends.1) else {
             return false;
         };
-        let message = lie.tell(kind, ends, &host.server);
+        let message = lie.tell(kind, ends, &host.node);
         let now = self.now;
         let seal = self.wire.as_mut().and_then(|wire| {
             let stolen = *wire.stolen.get(&ends.0)?;

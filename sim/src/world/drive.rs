@@ -4,7 +4,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use raftworks_core::{Index, Message, Output, Role, Server, ServerId, Snapshot, Term, Time, Write};
+use raftworks_core::{Index, Message, Output, Role, ServerId, Snapshot, Term, Write};
 
 use super::World;
 use crate::check::Effected;
@@ -12,31 +12,34 @@ use crate::command::Command;
 use crate::disk::{DiskState, PendingWrite};
 use crate::draw::Purpose;
 use crate::event::{Effect, EventKind};
-use crate::host::Notes;
+use crate::node::{NodeInput, NodeReply};
 use crate::rule::Rule;
 use crate::store::Store;
 
 impl World {
-    /// Lets something happen in a server, and then everything that follows from it.
-    pub(super) fn drive(
-        &mut self,
-        place: usize,
-        input: impl FnOnce(&mut Server<Command, Notes>, Time),
-    ) {
+    /// Passes `input` to a node, then handles all of the node's outputs.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub(super) fn drive(&mut self, place: usize, input: NodeInput) -> NodeReply {
         let host = &mut self.hosts[place];
-        let now = host.clock.shows(self.now);
-        let server = &mut host.server;
-        let led = server.is_leader().then(|| server.term());
-        let was = server.role();
-        input(server, now);
+        let led = host.node.is_leader().then(|| host.node.term());
+        let was = host.node.role();
+        let reply = host.step(self.now, input);
         self.follow(place, led, was);
+        reply
     }
 
-    /// Everything that follows in a server that led this term and had this role before.
-    /// It is apart from what is compiled anew for each kind of input.
+    /// Handles a node's pending outputs. Callers that must record a reply before any output is
+    /// handled use `Host::step` followed by this function instead of [`World::drive`].
+    pub(super) fn drain_outputs(&mut self, place: usize) {
+        let node = &self.hosts[place].node;
+        self.follow(place, node.is_leader().then(|| node.term()), node.role());
+    }
+
+    /// Handles a node's outputs and reports its new state to the checkers. `led` is the term
+    /// that the node led before the input, if any, and `was` is its previous role.
     fn follow(&mut self, place: usize, led: Option<Term>, was: Role) {
         let id = self.hosts[place].id;
-        let server = &self.hosts[place].server;
+        let server = &self.hosts[place].node;
         if server.is_leader() && led != Some(server.term()) {
             self.checks.elected(id, server.term());
         }
@@ -45,7 +48,7 @@ impl World {
         let mut compared = false;
         loop {
             let host = &mut self.hosts[place];
-            let Some(output) = host.server.poll() else {
+            let Some(output) = host.node.poll() else {
                 if host.begin_to_apply(self.now) {
                     continue;
                 }
@@ -78,7 +81,7 @@ impl World {
         if !compared {
             self.compare_log(place, led);
         }
-        let is = self.hosts[place].server.role();
+        let is = self.hosts[place].node.role();
         if is != was {
             self.coverage.role_changed(was, is);
             if was == Role::Leader {
@@ -86,11 +89,10 @@ impl World {
             }
         }
         let host = &self.hosts[place];
-        let configuration = host.server.configuration();
+        let configuration = host.node.configuration();
         self.checks
             .observe(id, host.seen(), configuration, host.followed());
-        let notes = self.hosts[place].server.observer_mut();
-        notes.hand_over(&mut self.event.notes);
+        self.hosts[place].node.drain_notes(&mut self.event.notes);
     }
 
     /// A disk that has very much to do is asked for no more: then the change of the
@@ -98,16 +100,16 @@ impl World {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn compare_log(&mut self, place: usize, led: Option<Term>) {
         let host = &self.hosts[place];
-        if self.checks.log_seen(host.id) != host.server.log().last() {
+        if self.checks.log_seen(host.id) != host.node.log().last() {
             self.find_change(place, led);
         }
     }
 
     fn find_change(&mut self, place: usize, led: Option<Term>) {
         let host = &self.hosts[place];
-        let log = host.server.log();
-        let term = host.server.term();
-        let leads = led == Some(term) && host.server.is_leader();
+        let log = host.node.log();
+        let term = host.node.term();
+        let leads = led == Some(term) && host.node.is_leader();
         let entries: Vec<_> = log
             .range(log.base().index.next(), log.last().index)
             .collect();
@@ -118,10 +120,10 @@ impl World {
     /// A server asks its disk to write. `led` is the term that it led before.
     fn begin_write(&mut self, place: usize, write: Write, led: Option<Term>) {
         let host = &mut self.hosts[place];
-        let term = host.server.term();
+        let term = host.node.term();
         let mut entries = self.spare_entries.pop().unwrap_or_default();
         if let Some(log) = write.log {
-            entries.extend(host.server.log().range(log.first, log.last).cloned());
+            entries.extend(host.node.log().range(log.first, log.last).cloned());
         }
         let latency = host.disk.takes.unwrap_or(self.settings.disk);
         let key = [host.id.0, u64::from(host.incarnation), write.id.0, 0];
@@ -146,7 +148,7 @@ impl World {
             self.checks.installed(host.id, snapshot);
         }
         if let Some(log) = write.log {
-            let leads = led == Some(term) && host.server.is_leader();
+            let leads = led == Some(term) && host.node.is_leader();
             self.checks
                 .log_changed(host.id, term, leads, log.first, &write.entries);
         }
@@ -167,10 +169,12 @@ impl World {
             server: self.hosts[place].id,
             write: write.id,
         };
-        self.drive(place, |server, now| {
-            let known = server.written(now, write.id);
-            debug_assert!(known.is_ok(), "the disk reports writes that were issued");
-        });
+        let reply = self.drive(place, NodeInput::Written(write.id));
+        debug_assert_eq!(
+            reply,
+            NodeReply::Accepted,
+            "the disk reports writes that were issued"
+        );
         self.spare_entries.push(write.entries);
     }
 
@@ -180,13 +184,13 @@ impl World {
         let host = &mut self.hosts[place];
         if let Some((_, last)) = host.applying.take_if(|(done_at, _)| *done_at <= now) {
             self.event.kind = EventKind::Applied { server: host.id };
-            host.apply_up_to(last);
-            return self.drive(place, |_, _| {});
+            host.apply_up_to(now, last);
+            return self.drain_outputs(place);
         }
         self.event.kind = EventKind::DeadlinePassed {
             server: self.hosts[place].id,
         };
-        self.drive(place, Server::advance);
+        self.drive(place, NodeInput::Timer);
     }
 
     /// Fills in a part of a snapshot, from the disk, and sends it.
@@ -227,21 +231,23 @@ impl World {
     /// anything new to take.
     pub(super) fn take_snapshot(&mut self, place: usize) -> bool {
         let host = &mut self.hosts[place];
-        let witness = !host.server.has_commands();
+        let witness = !host.node.has_commands();
         let image: Arc<[u8]> = if witness {
             Arc::default()
         } else {
             let sessions = self.settings.options.rules.keep(Rule::SessionsInSnapshot);
             host.store.image(sessions).into()
         };
-        let index = host.server.last_applied();
-        let Ok(snapshot) = host.server.snapshot_taken(index, image.len() as u64) else {
+        let index = host.node.last_applied();
+        let size_bytes = image.len() as u64;
+        let reply = host.step(self.now, NodeInput::Compact { index, size_bytes });
+        let NodeReply::Compacted(snapshot) = reply else {
             return false;
         };
         let digest = Store::from_image(&image).map(|store| store.digest());
         let digest = digest.filter(|_| !witness);
         self.checks.snapshot_taken(host.id, &snapshot, digest);
-        let in_use: Vec<Arc<Snapshot>> = host.server.snapshots_in_use().cloned().collect();
+        let in_use: Vec<Arc<Snapshot>> = host.node.snapshots_in_use().cloned().collect();
         host.disk.keep_image(snapshot, image, |old| {
             in_use.iter().any(|s| s.last == old.last)
         });
@@ -251,7 +257,7 @@ impl World {
     fn apply(&mut self, place: usize, first: Index, last: Index) {
         let once = self.settings.options.rules.keep(Rule::ApplyOnce);
         let host = &mut self.hosts[place];
-        for entry in host.server.log().range(first, last) {
+        for entry in host.node.log().range(first, last) {
             let mut effect = Effected::default();
             if let Some(command) = entry.command() {
                 let applied = host.store.apply(command, once);
@@ -270,7 +276,7 @@ impl World {
             last,
         });
         self.answer_clients(place, first, last);
-        let server = &self.hosts[place].server;
+        let server = &self.hosts[place].node;
         let covered = server
             .snapshot()
             .map_or(0, |snapshot| snapshot.last.index.0);

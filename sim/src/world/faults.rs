@@ -12,6 +12,7 @@ use crate::draw::Purpose;
 use crate::event::EventKind;
 use crate::fault::{ClockFault, DiskFault, Fault, Keeps, Shape};
 use crate::flight::{Address, Fate};
+use crate::node::{NodeInput, NodeReply};
 use crate::rule::Rule;
 
 impl World {
@@ -178,14 +179,8 @@ impl World {
         let Some((first, writes)) = disk.drop_unwritten_entries() else {
             return false;
         };
-        let mut taken_back = false;
-        self.drive(place, |server, now| {
-            taken_back = server.take_back(first);
-            for id in writes.into_iter().filter(|_| taken_back) {
-                // It vouches for nothing any more, and what follows must not wait for it.
-                let _ = server.written(now, id);
-            }
-        });
+        let reply = self.drive(place, NodeInput::DiscardUnwritten { first, writes });
+        let taken_back = reply == NodeReply::Accepted;
         let host = &mut self.hosts[place];
         if taken_back {
             host.disk.set_state(DiskState::Well);

@@ -80,7 +80,7 @@ impl World {
             add_message(digest, *message);
         }
         if let Some(host) = concerned.and_then(|id| self.hosts.get(id.0 as usize - 1)) {
-            let server = &host.server;
+            let server = &host.node;
             digest.add_all(&[
                 host.id.0,
                 server.role() as u64,

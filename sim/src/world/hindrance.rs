@@ -44,7 +44,7 @@ fn rests(host: &Host) -> Option<Hindrance> {
 
 fn keeps_from_election(host: &Host) -> Option<Hindrance> {
     let id = host.id();
-    rests(host).or(match host.server() {
+    rests(host).or(match host.node() {
         server if server.is_leader() => Some(Hindrance::Leads(id)),
         server if !server.may_campaign() => Some(Hindrance::MayNotLead(id)),
         _ => Some(Hindrance::Promised(id)),

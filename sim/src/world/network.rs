@@ -13,6 +13,7 @@ use crate::event::{EventKind, LossReason};
 use crate::finding::Finding;
 use crate::flight::{Address, Fate, Flight, MessageId, Packet};
 use crate::link::{self, Travel};
+use crate::node::NodeInput;
 
 impl World {
     pub(super) fn send_message(&mut self, message: Message<Command>) {
@@ -213,11 +214,9 @@ impl World {
             (Address::Server(to), Packet::Raft(message)) => {
                 let place = to.0 as usize - 1;
                 self.checks.delivered(&message);
-                self.drive(place, |server, now| {
-                    // A refusal leaves the server as it was: only a broken
-                    // sender can cause one, and the checks will say so.
-                    let _ = server.receive(now, message);
-                });
+                // A refusal leaves the server as it was: only a broken
+                // sender can cause one, and the checks will say so.
+                self.drive(place, NodeInput::Message(message));
             }
             (Address::Server(to), Packet::Request(request)) => self.serve(to, &request),
             (Address::Client(client), Packet::Response(response)) => {

@@ -36,7 +36,7 @@ fn together(all: &[Selector], meant_by: impl Fn(&Selector) -> Vec<ServerId>) -> 
 
 fn leader_of(hosts: &[Host]) -> Option<ServerId> {
     let leaders = hosts.iter().filter(|host| host.leads());
-    let highest = leaders.max_by_key(|host| host.server.term());
+    let highest = leaders.max_by_key(|host| host.node.term());
     highest.map(|host| host.id)
 }
 
@@ -48,7 +48,7 @@ pub(super) fn servers_of(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
     };
     let follows = |host: &Host| host.up && !host.leads();
     let asks_for_votes = |host: &Host| {
-        let role = host.server.role();
+        let role = host.node.role();
         host.up && matches!(role, Role::Candidate | Role::PreCandidate)
     };
     match selector {
@@ -67,8 +67,8 @@ pub(super) fn servers_of(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
         Selector::Majority => sides(hosts).0,
         Selector::Minority => sides(hosts).1,
         // Of equal ones, both ways of looking for the least find the first.
-        Selector::Newest => most(hosts, |host| Reverse(host.server.log().last())),
-        Selector::Oldest => most(hosts, |host| host.server.log().last()),
+        Selector::Newest => most(hosts, |host| Reverse(host.node.log().last())),
+        Selector::Oldest => most(hosts, |host| host.node.log().last()),
         Selector::With(index) => ids(&|host| has(host, *index), hosts.len()),
         Selector::Without(index) => ids(&|host| !has(host, *index), hosts.len()),
         Selector::Several(all) => together(all, |who| servers_of(hosts, who)),
@@ -78,7 +78,7 @@ pub(super) fn servers_of(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
 
 /// Whether a server's log has, or had, an entry at this index.
 fn has(host: &Host, index: Index) -> bool {
-    host.server.log().last().index >= index
+    host.node.log().last().index >= index
 }
 
 /// The server that is up and comes first in some order.
@@ -91,11 +91,11 @@ fn most<K: Ord>(hosts: &[Host], key: impl Fn(&Host) -> K) -> Vec<ServerId> {
 fn configuration(hosts: &[Host]) -> Option<&Configuration> {
     let leader = leader_of(hosts);
     let host = hosts.iter().max_by_key(|host| {
-        let joined = host.server.configuration().members().is_some();
-        let latest = host.server.configuration_index();
+        let joined = host.node.configuration().members().is_some();
+        let latest = host.node.configuration_index();
         (Some(host.id) == leader, joined, latest)
     });
-    host.map(|host| host.server.configuration())
+    host.map(|host| host.node.configuration())
 }
 
 /// The members of one kind, those that are being replaced included.

@@ -11,6 +11,7 @@ use crate::disk::DiskState;
 use crate::event::{Denial, Effect};
 use crate::flight::{Address, Packet};
 use crate::host::{Host, Reading, Waiting};
+use crate::node::{NodeInput, NodeReply};
 use crate::rule::Rule;
 
 impl World {
@@ -35,15 +36,14 @@ impl World {
         let host = &mut self.hosts[place];
         // A leader that watches its disk lets the command wait, and finds out: the others
         // store it meanwhile, and one of them leads soon.
-        let watches = host.server.is_leader() && host.server.config().check_disk;
+        let watches = host.node.is_leader() && host.node.config().check_disk;
         if host.disk.state() == DiskState::Full && !watches {
             return self.refuse(server, client, sequence, Denial::DiskFull);
         }
-        let now = host.clock.shows(self.now);
-        let outcome = host.server.propose(now, command);
+        let reply = host.step(self.now, NodeInput::Propose(command));
         // Whoever waits must be known before the answer: without all rules, it may
         // come at once.
-        if let Ok(position) = outcome {
+        if let NodeReply::Proposed(position) = reply {
             let waiting = Waiting {
                 term: position.term,
                 client,
@@ -52,10 +52,12 @@ impl World {
             };
             host.waiting.insert(position.index, waiting);
         }
-        self.drive(place, |_, _| {});
-        match outcome {
-            Ok(_) => {}
-            Err(ProposeRefusal::NotLeader { leader }) => {
+        self.drain_outputs(place);
+        let NodeReply::Denied(denial) = reply else {
+            return;
+        };
+        match denial {
+            Denial::Write(ProposeRefusal::NotLeader { leader }) => {
                 self.event.effects.push(Effect::Redirected {
                     client,
                     by: server,
@@ -63,7 +65,7 @@ impl World {
                 });
                 self.respond(server, client, sequence, Answer::NotLeader { leader });
             }
-            Err(refusal) => self.refuse(server, client, sequence, Denial::Write(refusal)),
+            _ => self.refuse(server, client, sequence, denial),
         }
     }
 
@@ -82,7 +84,7 @@ impl World {
             let (index, waiting) = first_waiting.remove_entry();
             let in_order = index >= first || !self.settings.options.rules.never_any();
             debug_assert!(in_order, "entries are applied in order");
-            let term = self.hosts[place].server.log().term_at(index);
+            let term = self.hosts[place].node.log().term_at(index);
             let own = waiting.outcome.filter(|_| term == Some(waiting.term));
             let answer = match own {
                 Some(Outcome::Value { value }) => Answer::Value {
@@ -133,9 +135,8 @@ impl World {
         }
         let host = &mut self.hosts[place];
         // Whoever waits must be known before the answer: a lease gives it at once.
-        let now = host.clock.shows(self.now);
-        let outcome = host.server.read(now, kind);
-        if let Ok(read) = outcome {
+        let reply = host.step(self.now, NodeInput::Read(kind));
+        if let NodeReply::ReadStarted(read) = reply {
             host.reading.push(Reading {
                 read,
                 client,
@@ -143,8 +144,8 @@ impl World {
                 key: Arc::clone(key),
             });
         }
-        self.drive(place, |_, _| {});
-        if let Err(refusal) = outcome {
+        self.drain_outputs(place);
+        if let NodeReply::Denied(Denial::Read(refusal)) = reply {
             self.refuse_read(server, client, sequence, refusal);
         }
     }
@@ -152,9 +153,9 @@ impl World {
     /// Whether this server believes that it leads, while another leader has committed more.
     fn is_replaced(&self, place: usize) -> bool {
         let host = &self.hosts[place];
-        let (term, commit) = (host.server.term(), host.server.commit_index());
+        let (term, commit) = (host.node.term(), host.node.commit_index());
         let replaces = |other: &Host| {
-            let server = &other.server;
+            let server = &other.node;
             other.leads() && server.term() > term && server.commit_index() > commit
         };
         host.leads() && self.hosts.iter().any(replaces)
@@ -178,7 +179,7 @@ impl World {
 
     fn answer_value(&mut self, place: usize, client: ClientId, sequence: u64, key: &str) {
         let host = &self.hosts[place];
-        let (server, applied) = (host.id, host.server.last_applied());
+        let (server, applied) = (host.id, host.node.last_applied());
         let value = host.store.shared(key);
         self.event.effects.push(Effect::ReadAnswered {
             client,

@@ -55,14 +55,14 @@ impl World {
         let voters = |members: &Members| members.voters().to_vec();
         let mut core: Vec<ServerId> = in_force.iter().flat_map(voters).collect();
         // Who starts no elections may have the newest log, and keeps the others from leading.
-        let campaigns = |host: &Host| host.server().config().campaigns;
+        let campaigns = |host: &Host| host.node().config().campaigns;
         core.retain(|&id| self.host(id).is_some_and(campaigns));
         sort_few_by_key(&mut core, |&id| id);
         core.dedup();
         // Who was a witness cannot lead, and witnesses alone cannot go on.
         let could_lead = |core: &[ServerId]| {
             let mut hosts = core.iter().filter_map(|&id| self.host(id));
-            hosts.any(|host| host.server().has_commands())
+            hosts.any(|host| host.node().has_commands())
         };
         // Where such a server counts as a full member, although its disk was not wiped,
         // it may be the only one with the newest log: nothing is promised.
@@ -97,7 +97,7 @@ impl World {
         let mut all: BTreeMap<Index, Vec<Arc<Configuration>>> = BTreeMap::new();
         let mut settled = Index::ZERO;
         for host in &self.hosts {
-            let server = &host.server;
+            let server = &host.node;
             let base = match server.snapshot() {
                 Some(snapshot) => (snapshot.last.index, Arc::clone(&snapshot.configuration)),
                 None => (
@@ -135,7 +135,7 @@ impl World {
     /// Heals the core for good, and leaves the rest broken for good.
     pub(super) fn settle(&mut self, core: &[ServerId]) {
         let hosts = self.hosts.iter();
-        let patience_us = hosts.map(|host| host.server.config().election_timeout_min_us);
+        let patience_us = hosts.map(|host| host.node.config().election_timeout_min_us);
         let quick_us = (patience_us.min().unwrap_or(0) / 100).max(1);
         for &id in core {
             let place = World::place_of(id);
@@ -187,7 +187,7 @@ impl World {
     /// A server that the core hears is harmless only with PreVote, which keeps
     /// it from raising its term, and with CheckQuorum, which ends its leadership.
     fn leave_outside(&mut self, id: ServerId, core: &[ServerId], quick_us: u64) {
-        let config = self.hosts[World::place_of(id)].server.config();
+        let config = self.hosts[World::place_of(id)].node.config();
         let protected = config.pre_vote && config.check_quorum;
         let key = [id.0, self.events, 2, 0];
         let outside = match self.draw.between(Purpose::Core, key, 0, 3) {

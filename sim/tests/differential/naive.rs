@@ -61,11 +61,11 @@ impl Naive {
             broken: BTreeSet::new(),
         };
         let members = |host: &&raftworks_sim::Host| {
-            let configuration = host.server().configuration();
+            let configuration = host.node().configuration();
             configuration.members().is_some()
         };
         if let Some(host) = world.hosts().iter().find(members) {
-            naive.first = host.server().configuration().clone();
+            naive.first = host.node().configuration().clone();
         }
         for host in world.hosts() {
             naive.now.push(View::of(host, &naive.known, None));
@@ -130,7 +130,7 @@ impl Naive {
 
     fn learn_configurations(&mut self, world: &World) {
         for host in world.hosts() {
-            let log = host.server().log();
+            let log = host.node().log();
             for entry in log.range(log.base().index.next(), log.last().index) {
                 if let Payload::Configuration(configuration) = &entry.payload {
                     let words = format!("{:?}", entry.payload);

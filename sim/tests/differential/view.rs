@@ -66,7 +66,7 @@ fn up_to(known: &Known, position: Position) -> Option<Vec<Item>> {
 
 impl View {
     pub(crate) fn of(host: &Host, known: &Known, before: Option<&View>) -> View {
-        let server = host.server();
+        let server = host.node();
         let log = server.log();
         let mut full = up_to(known, log.base()).unwrap_or_default();
         let mut forgetful = before.is_some_and(|view| view.forgetful);
@@ -80,11 +80,11 @@ impl View {
             (snapshot.last.index.0, snapshot.last.term.0, words)
         });
         forgetful |= server.snapshot().is_some_and(|s| s.omitted);
-        let followers = server.followers().iter().map(|progress| Followed {
-            id: progress.id(),
-            matched: progress.match_index().0,
-            next: progress.next_index().0,
-            regressed: progress.mode() == Mode::Regressed,
+        let followers = server.followers().map(|progress| Followed {
+            id: progress.id,
+            matched: progress.match_index.0,
+            next: progress.next_index.0,
+            regressed: progress.mode == Mode::Regressed,
         });
         let writing = disk.pending().next().and_then(|write| write.log);
         let values = host.store().values();

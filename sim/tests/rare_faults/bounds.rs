@@ -49,7 +49,7 @@ fn what_a_snapshot_covers_is_not_lost_with_the_log() {
         is_sound(&run);
         let applied = |id| {
             let host = run.world().host(ServerId(id)).expect("it");
-            host.server().last_applied().0
+            host.node().last_applied().0
         };
         // It has its snapshot, and gets the rest again.
         assert!(

@@ -102,7 +102,7 @@ fn a_stuck_disk_writes_nothing_and_a_full_one_only_what_needs_no_room() {
         run.world()
             .host(follower)
             .expect("it")
-            .server()
+            .node()
             .stable_index()
     };
     let before = written(&run);
@@ -124,7 +124,7 @@ fn a_stuck_disk_writes_nothing_and_a_full_one_only_what_needs_no_room() {
         .world()
         .host(leader)
         .expect("it")
-        .server()
+        .node()
         .log()
         .last()
         .index;

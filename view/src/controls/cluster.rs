@@ -53,7 +53,7 @@ fn reach(world: &World) -> Consequence {
     let Some(host) = view.leader.and_then(|leader| world.host(leader)) else {
         return Consequence::NobodyLeads;
     };
-    let (leader, configuration) = (host.id(), host.server().configuration());
+    let (leader, configuration) = (host.id(), host.node().configuration());
     let open = |from: ServerId, to: ServerId| {
         let link = world.link(from, to);
         link.is_some_and(|link| !link.cut && !link.clogged)
@@ -94,7 +94,7 @@ fn timers(world: &World) -> Vec<Control> {
 /// How long a server still waits before it starts an election.
 fn left_us(world: &World, host: &Host) -> Option<(ServerId, u64)> {
     let waits = host.is_up() && !host.is_paused() && !host.leads();
-    let timer = host.server().timer().filter(|_| waits)?;
+    let timer = host.node().timer().filter(|_| waits)?;
     let now = host.clock().shows(world.now());
     Some((host.id(), timer.0.saturating_sub(now.0)))
 }

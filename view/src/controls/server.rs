@@ -78,9 +78,9 @@ fn administration(world: &World, host: &Host, who: &Selector) -> Vec<Control> {
 
 /// Where the voters that a server reaches are no quorum: they are the members from now on.
 fn force_members(world: &World, host: &Host) -> Option<Action> {
-    let (outlook, configuration) = (Outlook::new(world), host.server().configuration());
+    let (outlook, configuration) = (Outlook::new(world), host.node().configuration());
     let is_left = |id: ServerId| outlook.obstacle(host.id(), id, Service::Vote).is_none();
-    if !is_left(host.id()) || !host.server().may_campaign() || configuration.is_quorum(is_left) {
+    if !is_left(host.id()) || !host.node().may_campaign() || configuration.is_quorum(is_left) {
         return None;
     }
     let left = configuration
@@ -115,7 +115,7 @@ fn damage(host: &Host, who: &Selector) -> Vec<Control> {
         let roll_back = Action::Fault(Fault::RollBack(who()));
         controls.push(Control::button(ControlId::RollBack, roll_back));
     }
-    let last = Index(host.server().log().last().index.0.max(1));
+    let last = Index(host.node().log().last().index.0.max(1));
     let loses = disk_fault(who(), DiskFault::Loses(last));
     controls.push(Control::field(ControlId::DiskLoses, last, loses));
     controls

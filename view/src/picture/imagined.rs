@@ -36,7 +36,7 @@ pub(super) fn together(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<P
         return Vec::new();
     };
     let term = world.leader().and_then(|id| world.host(id));
-    let term = term.map_or(raftworks_sim::Term(0), |host| host.server().term());
+    let term = term.map_or(raftworks_sim::Term(0), |host| host.node().term());
     let wrong = if imagined.is_wrong { " is-wrong" } else { "" };
     let class = ["needed ", &crate::term_class(term), wrong].concat();
     let around = |(place, servers): (usize, &Vec<ServerId>)| {

@@ -26,7 +26,7 @@ pub(super) struct LinkView {
 /// be a grey ball.
 pub(super) fn links(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<LinkView> {
     let hosts = world.hosts();
-    let busy = |host: &Host| host.server().role() != Role::Follower;
+    let busy = |host: &Host| host.node().role() != Role::Follower;
     let mut links = Vec::new();
     for (place, a) in hosts.iter().enumerate() {
         for b in &hosts[place + 1..] {
@@ -150,7 +150,7 @@ pub(super) fn arrows(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Par
             let line = middle.plus(0.0, size * 0.35);
             drawing.text("vote-word", line, size, Anchor::Middle, label);
         }
-        let term = world.host(*from).map(|host| host.server().term());
+        let term = world.host(*from).map(|host| host.node().term());
         let term = crate::term_class(term.unwrap_or_default());
         let guilty = if *guilty { " guilty" } else { "" };
         let class = ["led-there ", &term, guilty].concat();

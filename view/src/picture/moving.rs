@@ -124,7 +124,7 @@ pub fn message_opacity(flight: &Flight, now_us: u64) -> f64 {
 /// one that does not run. All have one scale, so that rings can be compared: a full one is
 /// the longest election timeout.
 pub fn patience_left(world: &World, host: &Host, now_us: u64) -> f64 {
-    let server = host.server();
+    let server = host.node();
     if !host.is_up() || server.is_leader() {
         return 0.0;
     }
@@ -135,7 +135,7 @@ pub fn patience_left(world: &World, host: &Host, now_us: u64) -> f64 {
     let now = host.clock().shows(Time(now_us));
     let left = deadline.0.saturating_sub(now.0) as f64;
     let hosts = world.hosts().iter();
-    let longest = hosts.map(|host| host.server().config().election_timeout_max_us);
+    let longest = hosts.map(|host| host.node().config().election_timeout_max_us);
     let longest = longest.max().unwrap_or(0).max(1);
     (left / longest as f64).clamp(0.0, 1.0)
 }

@@ -39,7 +39,7 @@ impl Vote {
 /// All servers.
 pub(super) fn servers(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<super::Part> {
     let lasts = world.hosts().iter();
-    let last = lasts.map(|host| host.server().log().last().index.0).max();
+    let last = lasts.map(|host| host.node().log().last().index.0).max();
     let one = |host| {
         let shown = Shown {
             world,
@@ -48,7 +48,7 @@ pub(super) fn servers(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<su
             look,
             last: last.unwrap_or(0),
         };
-        let (id, core) = (host.id(), host.server());
+        let (id, core) = (host.id(), host.node());
         let log = (core.log().last().index, host.committed());
         super::Part {
             key: format!("server-{id}"),
@@ -75,7 +75,7 @@ struct Shown<'a> {
 
 /// The votes that a candidate counts, in the order of the voters.
 pub fn votes(world: &World, host: &Host) -> Vec<Vote> {
-    let core = host.server();
+    let core = host.node();
     if !matches!(core.role(), Role::Candidate | Role::PreCandidate) || !host.is_up() {
         return Vec::new();
     }
@@ -92,8 +92,8 @@ pub fn votes(world: &World, host: &Host) -> Vec<Vote> {
 /// Whether a vote is cast and has not arrived: on a disk, or on the way.
 fn vote_travels(world: &World, voter: ServerId, candidate: &Host) -> bool {
     world.host(voter).is_some_and(|host| {
-        let server = host.server();
-        let is_same_term = server.term() == candidate.server().term();
+        let server = host.node();
+        let is_same_term = server.term() == candidate.node().term();
         host.is_up() && is_same_term && server.voted_for() == Some(candidate.id())
     })
 }
@@ -102,7 +102,7 @@ impl Shown<'_> {
     /// Its classes: what it is, and how it is marked.
     fn class(&self) -> String {
         let (host, id) = (self.host, self.host.id());
-        let mut class = ["server ", &term_class(host.server().term())].concat();
+        let mut class = ["server ", &term_class(host.node().term())].concat();
         let part = governing(self.world).map_or(Part::Voter, |it| part(it, id));
         let chosen = self.look.selection == crate::Selection::Server(id);
         let states = [
@@ -135,17 +135,17 @@ impl Shown<'_> {
     }
 
     fn leads(&self) -> bool {
-        self.is_up() && self.host.server().role() == Role::Leader
+        self.is_up() && self.host.node().role() == Role::Leader
     }
 
     fn asks_for_votes(&self) -> bool {
-        let role = self.host.server().role();
+        let role = self.host.node().role();
         self.is_up() && matches!(role, Role::Candidate | Role::PreCandidate)
     }
 
     /// What it is, in a word or two.
     fn role(&self) -> String {
-        let (host, core, words) = (self.host, self.host.server(), words::picture());
+        let (host, core, words) = (self.host, self.host.node(), words::picture());
         if let Some(labels) = self.is_wrong() {
             return labels.to_owned();
         }
@@ -225,7 +225,7 @@ impl Shown<'_> {
             let small = (12.0 * k).max(11.0);
             let name = (21.0 * k).max(16.0);
             let lift = if self.layout.narrow { 2.0 } else { 3.0 };
-            let term = words::picture().term.with([&self.host.server().term()]);
+            let term = words::picture().term.with([&self.host.node().term()]);
             drawing.text(
                 "name",
                 at.plus(0.0, lift * k),
@@ -358,7 +358,7 @@ impl Shown<'_> {
             self.layout.columns,
         );
         let first = (self.last + 1).saturating_sub(columns).max(1);
-        let log = self.host.server().log();
+        let log = self.host.node().log();
         let size = (12.0 * self.layout.scale).max(11.0);
         // Where the sentence speaks of entries by their numbers.
         let is_counted = self.look.about == Some(Topic::Logs) && !self.layout.narrow;

@@ -234,7 +234,7 @@ fn patience_drains_and_a_leader_needs_none() {
     let hosts = run.world().hosts().iter();
     let leader = hosts
         .clone()
-        .find(|host| host.server().role() == Role::Leader);
+        .find(|host| host.node().role() == Role::Leader);
     let left = patience_left(run.world(), leader.unwrap(), 1_000_000);
     assert!(left < 1e-9);
 }

@@ -30,7 +30,7 @@ impl<'a> Cluster<'a> {
             outlook,
             standing,
             center,
-            voters: center.server().configuration().all(),
+            voters: center.node().configuration().all(),
             out: Vec::new(),
         };
         let configuration = cluster.configuration();
@@ -41,7 +41,7 @@ impl<'a> Cluster<'a> {
     }
 
     pub(super) fn configuration(&self) -> &'a Configuration {
-        self.center.server().configuration()
+        self.center.node().configuration()
     }
 
     pub(super) fn members(&self) -> Option<&'a Members> {
@@ -99,11 +99,11 @@ impl<'a> Cluster<'a> {
 
     /// Whom all that run still follow, although it is missing.
     pub(super) fn unnoticed(&self) -> Option<(ServerId, Trouble)> {
-        let followed = self.center.server().leader()?;
+        let followed = self.center.node().leader()?;
         let missing = self.out.iter().find(|(id, _)| *id == followed)?;
         let reached = self.voters.iter().filter(|&&id| self.trouble(id).is_none());
         let mut hosts = reached.filter_map(|&id| self.world.host(id));
-        let follow = hosts.all(|host| host.server().leader() == Some(followed));
+        let follow = hosts.all(|host| host.node().leader() == Some(followed));
         follow.then_some(*missing)
     }
 
@@ -111,7 +111,7 @@ impl<'a> Cluster<'a> {
     pub(super) fn has_successor(&self) -> bool {
         let others = self.running().filter(|host| host.id() != self.center.id());
         let mut others = others.filter(|host| self.voters.contains(&host.id()));
-        others.any(|host| host.server().may_campaign())
+        others.any(|host| host.node().may_campaign())
     }
 
     /// The servers that nothing but their logs keeps from winning.
@@ -122,10 +122,10 @@ impl<'a> Cluster<'a> {
 
     /// The candidates of the latest term.
     pub(super) fn rivals(&self) -> Vec<ServerId> {
-        let latest = self.running().map(|host| host.server().term()).max();
-        let asks = |host: &&Host| host.server().role() == Role::Candidate;
+        let latest = self.running().map(|host| host.node().term()).max();
+        let asks = |host: &&Host| host.node().role() == Role::Candidate;
         let rivals = self.running().filter(asks);
-        let rivals = rivals.filter(|host| Some(host.server().term()) == latest);
+        let rivals = rivals.filter(|host| Some(host.node().term()) == latest);
         rivals.map(Host::id).collect()
     }
 
@@ -146,7 +146,7 @@ impl<'a> Cluster<'a> {
                 let counts = voter != id && self.trouble(voter).is_none();
                 counts && self.outlook.gets_through(id, voter)
             });
-            id != leader && !hears && heard && host.server().may_campaign() && !host.leads()
+            id != leader && !hears && heard && host.node().may_campaign() && !host.leads()
         });
         restless.map(Host::id).collect()
     }

@@ -1,6 +1,6 @@
 //! What servers know of each other: the leader of its followers, and who takes whom for failed.
 
-use raftworks_sim::{Host, Progress, Role, Run, ServerId, Time, Turn, What, World};
+use raftworks_sim::{FollowerProgress, Host, Role, Run, ServerId, Time, Turn, What, World};
 
 use super::{CellView, RowView};
 use crate::words;
@@ -18,7 +18,7 @@ fn row(name: &str, cells: impl Iterator<Item = Option<String>>) -> RowView {
 }
 
 /// How the leader sends to a follower, in a word or a few.
-fn state(progress: &Progress) -> String {
+fn state(progress: &FollowerProgress) -> String {
     match words::mode(progress).trim_start_matches([',', ' ']) {
         "" => words::panels().replicates.to_owned(),
         other => other.to_owned(),
@@ -31,22 +31,22 @@ pub(super) fn followers(world: &World) -> Vec<RowView> {
     let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
         return Vec::new();
     };
-    let (server, last) = (leader.server(), leader.server().log().last().index.0);
-    let progress = |host: &Host| server.followers().iter().find(|it| it.id() == host.id());
-    let of = |value: &dyn Fn(&Progress) -> String| {
-        let cells = hosts.iter().map(|host| progress(host).map(value));
+    let (server, last) = (leader.node(), leader.node().log().last().index.0);
+    let progress = |host: &Host| server.follower(host.id());
+    let of = |value: &dyn Fn(&FollowerProgress) -> String| {
+        let cells = hosts.iter().map(|host| progress(host).as_ref().map(value));
         cells.collect::<Vec<Option<String>>>().into_iter()
     };
     vec![
-        row("matchIndex", of(&|it| it.match_index().to_string())),
-        row("nextIndex", of(&|it| it.next_index().to_string())),
+        row("matchIndex", of(&|it| it.match_index.to_string())),
+        row("nextIndex", of(&|it| it.next_index.to_string())),
         row(
             words.behind,
-            of(&|it| last.saturating_sub(it.match_index().0).to_string()),
+            of(&|it| last.saturating_sub(it.match_index.0).to_string()),
         ),
         row(
             words.on_the_way,
-            of(&|it| it.messages_in_flight().to_string()),
+            of(&|it| it.messages_in_flight.to_string()),
         ),
         row(words.sending, of(&state)),
     ]

@@ -1,8 +1,8 @@
 //! Names and labels: roles, messages, answers, members, times.
 
 use raftworks_sim::{
-    Answer, Change, Command, Configuration, Fate, MessageKind, Mode, Outcome, Payload, Progress,
-    ReadMode, Role, ServerId,
+    Answer, Change, Command, Configuration, Fate, FollowerProgress, MessageKind, Mode, Outcome,
+    Payload, ReadMode, Role, ServerId,
 };
 
 use super::text::Text;
@@ -238,14 +238,14 @@ pub fn configuration(configuration: &Configuration) -> String {
 }
 
 /// How a leader sends to a follower, where that is not as usual.
-pub fn mode(progress: &Progress) -> String {
+pub fn mode(progress: &FollowerProgress) -> String {
     let names = names();
-    match (progress.mode(), progress.snapshot()) {
+    match (progress.mode, progress.snapshot) {
         (Mode::Replicate, _) => String::new(),
         (Mode::Probe, _) => names.probing.to_owned(),
-        (Mode::Snapshot, Some((snapshot, received))) => {
-            names.gets_snapshot.with([&received, &snapshot.size_bytes])
-        }
+        (Mode::Snapshot, Some(snapshot)) => names
+            .gets_snapshot
+            .with([&snapshot.received_bytes, &snapshot.size_bytes]),
         (Mode::Snapshot, None) => names.needs_snapshot.to_owned(),
         (Mode::Regressed, _) => names.lost_entries.to_owned(),
     }
