@@ -45,7 +45,6 @@ pub mod link;
 pub mod liveness;
 mod lognormal;
 pub mod node;
-pub mod order;
 pub mod outline;
 pub mod outlook;
 pub mod proof;

@@ -3,7 +3,6 @@
 //! While time passes it is the story: what the scenario says, or else how the cluster
 //! does. While time stands still it is the event, with the paper's words below it.
 
-use raftworks_sim::order::sort_few_by_key;
 use raftworks_sim::{Action, EventKind, Run, Term, World};
 
 use crate::picture::Topic;
@@ -169,7 +168,7 @@ fn with_shapes(world: &World, original: &str, more: &str) -> Vec<Piece> {
         .filter(|(word, _)| !earlier.iter().any(|text| find_word(text, word).is_some()))
         .filter_map(|(word, shape)| Some((find_word(more, word)? + word.len(), shape)))
         .collect();
-    sort_few_by_key(&mut found, |(place, _)| *place);
+    found.sort_by_key(|(place, _)| *place);
     let mut before = 0;
     for (place, shape) in found {
         let (words, after) = rest.split_at(place - before);

@@ -8,7 +8,6 @@
 mod cluster;
 mod request;
 
-use raftworks_sim::order::sort_few_by_key;
 use raftworks_sim::outlook::Standing;
 use raftworks_sim::{
     Action, Leave, MemberChange, Members, Run, Selector, ServerId, Setting, World,
@@ -379,7 +378,7 @@ fn changing(cluster: &Cluster<'_>) -> Option<Situation> {
     ];
     let mut about = outgoing.voters().to_vec();
     about.extend(configuration.voters());
-    sort_few_by_key(&mut about, |&id| id);
+    about.sort_unstable();
     about.dedup();
     let leave = Action::Change {
         change: MemberChange::Leave,

@@ -1,8 +1,6 @@
 //! The bar of time, drawn in CSS pixels: terms as bands, what happened by its name, and
 //! commits as ticks.
 
-use raftworks_sim::order::sort_few_by_key;
-
 use crate::picture::Point;
 use crate::picture::svg::{Anchor, Drawing};
 use crate::timeline::{Beat, BeatKind, TimelineView, WIDTH};
@@ -111,7 +109,7 @@ pub fn placed(beats: &[Beat], width: f64) -> Vec<(Beat, f64)> {
         }
     }
     // Numbers of pixels are not negative, and such have the order of their bits.
-    sort_few_by_key(&mut placed, |(_, x, _)| x.to_bits());
+    placed.sort_by_key(|(_, x, _)| x.to_bits());
     placed.into_iter().map(|(beat, x, _)| (beat, x)).collect()
 }
 

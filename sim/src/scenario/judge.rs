@@ -16,7 +16,6 @@ use super::{Condition, Expectation, HowOften, Scenario, Timing, Where};
 use crate::check::Violation;
 use crate::client::{Answer, Client};
 use crate::host::Host;
-use crate::order::sort_few_by_key;
 use crate::world::World;
 
 /// What became of one expectation.
@@ -234,7 +233,7 @@ fn is_so(condition: &Condition, world: &World) -> bool {
             let server = host.node();
             let configuration = server.configuration();
             let mut voters = voters.clone();
-            sort_few_by_key(&mut voters, |&id| id);
+            voters.sort_unstable();
             server.configuration_index() <= server.commit_index()
                 && !configuration.is_joint()
                 && configuration.voters() == voters

@@ -8,7 +8,6 @@ use crate::client::{Answer, Client, ClientId, Invocation, ReadMode};
 use crate::event::Effect;
 use crate::flight::{Address, MessageKind};
 use crate::host::Host;
-use crate::order::sort_few_by_key;
 use crate::outline::{Marks, What};
 use crate::run::Run;
 use crate::world::World;
@@ -48,7 +47,7 @@ pub fn whereabouts(world: &World, client: &Client) -> Option<Whereabouts> {
     let (id, sequence) = (client.id(), client.current()?.invocation.sequence());
     // Of several that have it, the one of the highest term can do the most for it.
     let mut hosts: Vec<&Host> = world.hosts().iter().filter(|host| host.is_up()).collect();
-    sort_few_by_key(&mut hosts, |host| std::cmp::Reverse(host.node().term()));
+    hosts.sort_by_key(|host| std::cmp::Reverse(host.node().term()));
     let held = hosts.iter().find_map(|host| {
         let mut waits = host.waiting.iter();
         let mine = waits.find(|(_, waiting)| waiting.client == id && waiting.sequence == sequence);

@@ -15,7 +15,6 @@ pub use self::client::{Whereabouts, whereabouts};
 use crate::client::ClientId;
 use crate::event::Event;
 use crate::host::Host;
-use crate::order::sort_few_by_key;
 use crate::outline::{Brief, Marks, What};
 pub use crate::outlook::Obstacle;
 use crate::outlook::{Outlook, Standing};
@@ -306,9 +305,7 @@ pub fn about_server(run: &Run, id: ServerId) -> Vec<Question> {
     let mut past: Vec<(u64, Question)> = marked.into_iter().filter_map(happened).collect();
     // Of a leader, why it leads matters most.
     let leads = |question: &Question| host.leads() && matches!(question, Question::Election(_));
-    sort_few_by_key(&mut past, |(number, question)| {
-        (!leads(question), std::cmp::Reverse(*number))
-    });
+    past.sort_by_key(|(number, question)| (!leads(question), std::cmp::Reverse(*number)));
     let past = past.into_iter().map(|(_, question)| question);
     now.chain(leaders).chain(past).chain(others).collect()
 }

@@ -9,7 +9,6 @@ use super::World;
 use crate::action::{Action, Author, Selector};
 use crate::event::EventKind;
 use crate::host::Host;
-use crate::order::sort_few_by_key;
 use crate::scenario::{Order, Question, Topic};
 
 /// What the scenario says at this moment.
@@ -108,7 +107,7 @@ impl World {
                     let mut groups = self.resolve_action(action).unwrap_or_default();
                     // The sides of a partition have no order.
                     if matches!(action, Action::Partition(_)) {
-                        sort_few_by_key(&mut groups, Vec::clone);
+                        groups.sort_unstable();
                     }
                     groups
                 };

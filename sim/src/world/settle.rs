@@ -13,7 +13,6 @@ use crate::draw::Purpose;
 use crate::flight::{Address, Fate, Packet};
 use crate::host::{Host, configuration_of};
 use crate::link::LinkSettings;
-use crate::order::sort_few_by_key;
 use crate::settings::Span;
 
 /// How many of the servers that a quorum does not need are outside all the same.
@@ -57,7 +56,7 @@ impl World {
         // Who starts no elections may have the newest log, and keeps the others from leading.
         let campaigns = |host: &Host| host.node().config().campaigns;
         core.retain(|&id| self.host(id).is_some_and(campaigns));
-        sort_few_by_key(&mut core, |&id| id);
+        core.sort_unstable();
         core.dedup();
         // Who was a witness cannot lead, and witnesses alone cannot go on.
         let could_lead = |core: &[ServerId]| {
@@ -76,7 +75,7 @@ impl World {
         }
         let key = |id: ServerId, what: u64| [id.0, self.events, what, 0];
         let mut order = core.clone();
-        sort_few_by_key(&mut order, |&id| self.draw.bits(Purpose::Core, key(id, 0)));
+        order.sort_by_key(|&id| self.draw.bits(Purpose::Core, key(id, 0)));
         for id in order {
             let mut smaller = core.clone();
             smaller.retain(|&other| other != id);

@@ -3,8 +3,6 @@
 
 use std::fmt::Write as _;
 
-use raftworks_sim::order::sort_few_by_key;
-
 use super::super::fixed::tenths;
 
 /// The colours of a drawing; the page's theme says what they are.
@@ -204,7 +202,7 @@ impl Picture {
 
     /// Puts what is to be drawn first to the front.
     pub fn finish(&mut self) {
-        sort_few_by_key(&mut self.batches, |(style, _)| *style);
+        self.batches.sort_by_key(|(style, _)| *style);
     }
 
     /// The shapes, grouped by style, in the order in which they are drawn.

@@ -34,7 +34,6 @@ use super::lex::Line;
 use super::words::{SINGLE, STATEMENTS};
 use super::{InitialLink, Scenario};
 use crate::action::Action;
-use crate::order::sort_few_by_key;
 use crate::run::RunAction;
 use crate::settings::{ClusterSettings, InitialLog, MAX_SERVERS};
 
@@ -111,7 +110,7 @@ fn read(text: &str, most_errors: usize) -> (Scenario, Vec<ParseError>) {
     }
     errors.extend(check(&scenario, &mentions, &unread));
     errors.truncate(most_errors);
-    sort_few_by_key(&mut errors, |error| (error.line, error.column));
+    errors.sort_by_key(|error| (error.line, error.column));
     (scenario, errors)
 }
 
