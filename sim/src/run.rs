@@ -5,12 +5,10 @@
 //! follows. What has happened once is noted down as marks, from which a view
 //! draws the whole run without repeating it.
 
-mod renumber;
 mod walk;
 
 use std::sync::Arc;
 
-pub use renumber::{MAX_RENUMBERED, renumber};
 pub use walk::Walk;
 
 use raftworks_core::{Note, ServerId, Term, Time};

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::run::renumber;
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{Run, Scenario, Time, save};
 
@@ -112,43 +111,6 @@ fn a_saved_test_is_the_one_that_is_compiled_here() {
         text,
         include_str!("saved/run.rs.txt"),
         "behaviour changed? RAFTWORKS_BLESS=1 cargo test -p raftworks-sim save::"
-    );
-}
-
-/// What was noted when texts were parts of other events is read as it was meant.
-#[test]
-fn events_that_had_other_numbers_are_found() {
-    let run = run();
-    let mut actions = run.actions().to_vec();
-    // One text was told before all of them.
-    for action in &mut actions {
-        action.number -= 1;
-    }
-    let moment = renumber(run.scenario(), 12, &mut actions, run.moment() - 1);
-    assert_eq!((&*actions, moment), (run.actions(), Some(run.moment())));
-
-    // A text whose time came, the next one, and what was done then were one event.
-    let text = "servers 3\nat 1s say \"A\"\nthen say \"B\"\nthen crash 1\nthen say \"C\"\n";
-    let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
-    let mut run = Run::new(Arc::clone(&scenario), 1);
-    run.seek_time(Time(999_999));
-    let before = run.moment();
-    for (old, today) in [(0, 0), (before, before), (before + 1, before + 4)] {
-        assert_eq!(renumber(&scenario, 1, &mut [], old), Some(today));
-    }
-}
-
-#[test]
-fn renumbering_simulates_a_bounded_number_of_events() {
-    let renumbered = |text: &str| {
-        let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
-        renumber(&scenario, 1, &mut [], u64::MAX)
-    };
-    let endless = "servers 3\nat 0s every 1ms write x=1\n";
-    assert_eq!(renumbered(endless), Some(u64::MAX));
-    assert_eq!(
-        renumbered(&format!("{endless}at 1000s say \"Late\"\n")),
-        None
     );
 }
 

@@ -262,7 +262,7 @@ mod tests {
     fn what_cannot_be_done_is_said_at_once() {
         assert_eq!(done(&order("noop", 0)), News::Nothing);
         let said = RefCell::new(String::new());
-        work("no-such-rule 0 0 v=1", &|news| {
+        work("no-such-rule 0 0 v=2", &|news| {
             news.clone_into(&mut said.borrow_mut());
         });
         assert_eq!(*said.borrow(), "nothing");

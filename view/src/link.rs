@@ -11,7 +11,6 @@ use std::fmt;
 use std::sync::Arc;
 
 use form_urlencoded::{Serializer, parse};
-use raftworks_sim::run::{MAX_RENUMBERED, renumber};
 use raftworks_sim::scenario::{ParseError, parse_run_action};
 use raftworks_sim::{Run, RunAction, Scenario};
 
@@ -23,8 +22,6 @@ pub use lab::{lab_query, recall};
 
 /// The version that is written.
 pub const VERSION: &str = "2";
-/// The one before, when a text of a scenario was no event of its own.
-const VERSION_WITHOUT_TEXTS: &str = "1";
 /// What the language is called in an address: `?lang=de`.
 pub const LANGUAGE: &str = "lang";
 /// The longest fragment that is looked at, in bytes.
@@ -221,9 +218,8 @@ pub fn encode(link: &Link) -> String {
 /// Reads a link, with or without the `#`.
 pub fn decode(fragment: &str) -> Result<Link, LinkError> {
     let pairs = pairs(fragment.trim_start_matches('#'))?;
-    let version = value(&pairs, "v");
-    match version {
-        Some(VERSION | VERSION_WITHOUT_TEXTS) => {}
+    match value(&pairs, "v") {
+        Some(VERSION) => {}
         Some(version) => {
             return Err(LinkError::UnknownVersion {
                 version: shorten(version),
@@ -233,7 +229,7 @@ pub fn decode(fragment: &str) -> Result<Link, LinkError> {
     }
     let (source, scenario) = source(&pairs)?;
     let seed = number(&pairs, "seed", u64::MAX)?.unwrap_or(scenario.seed);
-    let mut moment = number(&pairs, "at", MAX_MOMENT)?.unwrap_or(0);
+    let moment = number(&pairs, "at", MAX_MOMENT)?.unwrap_or(0);
     let time_us = number(&pairs, "time", MAX_TIME_US)?.unwrap_or(0);
     let texts = pairs.iter().filter(|(name, _)| name == "do");
     let mut actions: Vec<RunAction> = Vec::new();
@@ -255,18 +251,6 @@ pub fn decode(fragment: &str) -> Result<Link, LinkError> {
             });
         }
         actions.push(action);
-    }
-    if version == Some(VERSION_WITHOUT_TEXTS) {
-        let converted = renumber(&Arc::new(scenario), seed, &mut actions, moment);
-        let too_far = || LinkError::BadPart {
-            name: "at".to_owned(),
-            found: actions
-                .last()
-                .map_or(moment, |it| moment.max(it.number))
-                .to_string(),
-            expected: Wanted::NumberBetween(0, MAX_RENUMBERED),
-        };
-        moment = converted.ok_or_else(too_far)?.min(MAX_MOMENT);
     }
     let digest = value(&pairs, "digest").filter(|digest| digest.len() == DIGEST_LETTERS);
     let made = match (value(&pairs, "engine"), digest) {
@@ -440,6 +424,7 @@ mod tests {
     #[test]
     fn what_cannot_be_read_is_refused_with_a_reason() {
         assert!(refused(&"x".repeat(300_000)).contains("300000 bytes"));
+        assert!(refused("v=1&scenario=welcome").contains("version \u{201c}1\u{201d}"));
         assert!(refused("v=3&scenario=welcome").contains("version \u{201c}3\u{201d}"));
         assert!(refused("scenario=welcome").contains("does not say \u{201c}v\u{201d}"));
         assert!(refused("v=2").contains("does not say \u{201c}scenario\u{201d}"));

@@ -173,7 +173,7 @@ fn draft(browser: &Browser<'_>, _: &Server) -> Step {
     // Another scenario is another text.
     browser.press(&["Escape"])?;
     browser.wait("it closes", "return !document.querySelector('dialog').open")?;
-    browser.run("location.hash = 'v=1&scenario=split-vote'")?;
+    browser.run("location.hash = 'v=2&scenario=split-vote'")?;
     browser.wait(
         "it opens",
         "return raftworks.state().scenario === 'split-vote'",

@@ -242,7 +242,7 @@ fn lost_language(browser: &Browser<'_>, server: &Server) -> Step {
 
 fn distant_link(browser: &Browser<'_>, server: &Server) -> Step {
     let text = "text=servers%203%0Aat%200s%20every%201us%20write%20x%3D1%0A&seed=1";
-    let link = format!("index.html#v=1&{text}&at=1999999&time=36000000000");
+    let link = format!("index.html#v=2&{text}&at=1999999&time=36000000000");
     visit(browser, server, &link)?;
     wait_for(browser, "[data-part=replaying]")?;
     let progress =

@@ -9,12 +9,12 @@ use crate::server::Server;
 pub(super) const TESTS: &[Test] = &[
     test(
         "a_question_stops_time_and_tells_what_was_right",
-        "index.html#v=1&scenario=leader-crash",
+        "index.html#v=2&scenario=leader-crash",
         by_mouse,
     ),
     test(
         "a_question_is_answered_by_keyboard",
-        "index.html#v=1&scenario=leader-crash",
+        "index.html#v=2&scenario=leader-crash",
         by_keyboard,
     ),
     test(

@@ -75,9 +75,9 @@ fn bad_link(browser: &Browser<'_>, _: &Server) -> Step {
     let digest = browser.run("return raftworks.digest()")?;
     for (fragment, why) in [
         ("v=9&scenario=welcome", "version"),
-        ("v=1&scenario=nowhere", "expected one of"),
-        ("v=1&scenario=welcome&do=7+at+1s+crsh+2", "did you mean"),
-        ("v=1&scenario=welcome&at=many", "a number from 0"),
+        ("v=2&scenario=nowhere", "expected one of"),
+        ("v=2&scenario=welcome&do=7+at+1s+crsh+2", "did you mean"),
+        ("v=2&scenario=welcome&at=many", "a number from 0"),
     ] {
         browser.run(&format!("location.hash = '{fragment}'"))?;
         browser.wait(
@@ -94,7 +94,7 @@ fn bad_link(browser: &Browser<'_>, _: &Server) -> Step {
         )?;
     }
     browser.run(&format!(
-        "location.hash = 'v=1&scenario=welcome&at=1&text={}'",
+        "location.hash = 'v=2&scenario=welcome&at=1&text={}'",
         "x".repeat(300_000)
     ))?;
     browser

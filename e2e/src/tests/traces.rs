@@ -12,12 +12,12 @@ use crate::server::Server;
 pub(super) const TESTS: &[Test] = &[
     test(
         "a_run_is_saved_as_a_trace_and_opened_again",
-        "index.html#v=1&scenario=leader-crash",
+        "index.html#v=2&scenario=leader-crash",
         round_trip,
     ),
     once(test(
         "a_trace_that_differs_leads_to_its_moment",
-        "index.html#v=1&scenario=clean-election",
+        "index.html#v=2&scenario=clean-election",
         differs,
     )),
     test(

@@ -95,13 +95,6 @@ impl Script {
         }
     }
 
-    /// Whether the next order whose time is known is a text.
-    pub(crate) fn next_is_text(&self) -> bool {
-        let next = self.next();
-        let step = next.and_then(|(_, place)| self.scenario.steps.get(place));
-        step.is_some_and(|step| !step.order.texts().is_empty())
-    }
-
     pub(crate) fn is_over(&self) -> bool {
         self.due.is_empty() && self.armed.is_empty()
     }

@@ -140,13 +140,6 @@ impl World {
         matches!(tried.event.kind, EventKind::Acted { skipped: None, .. })
     }
 
-    /// Whether the scenario goes on at this very instant with something that was once a
-    /// part of the latest event: a text, or after a text whose time had come, an action.
-    pub(crate) fn goes_on_at_once(&self, after_text: bool) -> bool {
-        let is_now = self.script.next_time().is_some_and(|time| time <= self.now);
-        is_now && (after_text || self.script.next_is_text())
-    }
-
     /// The scenario's own time has come: it does one thing, or says one.
     pub(super) fn go_on_with_script(&mut self) {
         self.give_names();
