@@ -232,7 +232,7 @@ fn captions_and_sentences_are_among_the_events() {
     raftworks(&["run", &scenario("clean-election"), "--events", &path]);
     let text = std::fs::read_to_string(&path).expect("the events");
     assert_eq!(text.matches("\"caption\":\"").count(), 9, "{text}");
-    assert!(text.contains("starts an election for term 1: its election timeout ran out"));
+    assert!(text.contains("starts an election in term 1: no leader was heard from in time"));
     assert!(!text.contains("Term("), "no debug output");
 }
 

@@ -1,9 +1,8 @@
 //! An event as one line of JSON. The names are documented in `docs/json.md`.
 
+use crate::coverage::decision_words;
 use crate::{Address, Author, Effect, Event, EventKind, LossReason, MessageId};
 use serde_json::{Map, Value, json};
-
-use super::notes;
 
 /// One event, and what the scenario said in it.
 pub fn json_line(event: &Event, caption: Option<&str>) -> Value {
@@ -16,8 +15,8 @@ pub fn json_line(event: &Event, caption: Option<&str>) -> Value {
         line.extend(fields);
     }
     let notes = event.notes.iter().map(|(server, note)| {
-        let (name, text) = notes::words(note);
-        json!({ "server": server.0, "note": name, "text": text })
+        let (name, _) = decision_words(note);
+        json!({ "server": server.0, "note": name, "text": note.to_string() })
     });
     line.insert("notes".to_owned(), notes.collect());
     let effects = event.effects.iter().map(effect);

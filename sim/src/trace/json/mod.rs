@@ -10,7 +10,6 @@ mod events;
 mod import;
 mod lines;
 mod names;
-mod notes;
 mod observed;
 mod own;
 mod replay;

@@ -273,7 +273,10 @@ fn first_difference<'a>(
             // different in particular comes first.
             let is_told =
                 |name: &&String| *name != "digest" && (*name != ADDED || a.contains_key(ADDED));
+            // The wording of a note may change without any change in behavior.
+            let is_wording = |name: &str| name == "text" && path.starts_with("notes[");
             let names = b.keys().chain(a.keys()).filter(is_told);
+            let names = names.filter(|name| !is_wording(name));
             let mut all = names.map(String::as_str).chain(["digest"]);
             all.find_map(|name| {
                 let a = a.get(name).unwrap_or(&Value::Null);
