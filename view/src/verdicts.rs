@@ -1,13 +1,12 @@
 //! What can be said of a whole run beside its safety properties: whether clients could
-//! tell that something is wrong, whether the cluster recovers when faults end, whether
-//! each step is one that the specification allows, and what was exercised at all.
+//! tell that something is wrong, whether the cluster recovers when faults end, and
+//! what was exercised at all.
 
 use std::sync::Arc;
 
 use raftworks_sim::liveness::{Bounds, Demand, Liveness, Missing};
 use raftworks_sim::{
-    Action, Answer, Changed, Covered, EventKind, Explanation, Record, Run, ServerId, Time, Told,
-    World,
+    Action, Answer, Covered, EventKind, Explanation, Record, ServerId, Time, Told, World,
 };
 
 /// Steps of a search for an order of the operations, for each key.
@@ -194,69 +193,6 @@ fn bound_of(demand: Demand, bounds: &Bounds) -> u64 {
     bounds.leader_us + after_leader
 }
 
-/// A copy of a run whose every step is compared with the specification.
-#[derive(Clone, Debug)]
-pub struct Refiner(World);
-
-/// What the comparison came to so far.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Refined {
-    /// How many events were compared.
-    pub events: u64,
-    /// How many there are.
-    pub of: u64,
-    /// The steps that the specification does not allow: the event, the server, and what
-    /// of it changed without a reason.
-    pub departures: Vec<(u64, ServerId, Changed)>,
-}
-
-impl Refiner {
-    /// Of this run, from its beginning.
-    pub fn new(run: &Run) -> Refiner {
-        let mut world = World::new(Arc::clone(run.scenario()), run.seed());
-        world.set_refinement(true);
-        Refiner(world)
-    }
-
-    /// Compares so many more events at most, up to the run's playhead. It begins again
-    /// when the run is another one by now, or went back.
-    pub fn follow(&mut self, run: &Run, events: u64) -> Refined {
-        let same = Arc::ptr_eq(self.0.scenario(), run.scenario()) && self.0.seed() == run.seed();
-        if !same || self.0.events() > run.moment() {
-            *self = Refiner::new(run);
-        }
-        for _ in 0..events {
-            let next = self.0.events();
-            if next >= run.moment() {
-                break;
-            }
-            let actions = run.actions();
-            match actions.binary_search_by_key(&next, |action| action.number) {
-                Ok(place) => {
-                    self.0
-                        .act(actions[place].time, actions[place].action.clone());
-                }
-                Err(_) => {
-                    if self.0.step().is_none() {
-                        break;
-                    }
-                }
-            }
-        }
-        if self.0.events() == run.moment() && self.0.digest() != run.world().digest() {
-            *self = Refiner::new(run);
-        }
-        let departures = self.0.departures().iter();
-        Refined {
-            events: self.0.events(),
-            of: run.moment(),
-            departures: departures
-                .map(|one| (one.event, one.server, one.what))
-                .collect(),
-        }
-    }
-}
-
 /// The kinds of things that a run can exercise.
 pub const GROUPS: [&str; 8] = [
     "message", "decision", "role", "action", "event", "effect", "property", "danger",
@@ -305,7 +241,6 @@ fn can_happen(item: &Covered) -> bool {
 mod tests {
     use super::super::run_of;
     use super::*;
-    use raftworks_sim::scenario::parse_action;
 
     #[test]
     fn the_order_of_the_log_is_the_proof_of_a_good_history() {
@@ -376,27 +311,6 @@ mod tests {
             ),
             "{view:?}"
         );
-    }
-
-    #[test]
-    fn each_step_is_compared_with_the_specification_also_after_going_back() {
-        let mut run = run_of("servers 3\nclient pause 20ms\n", 600_000);
-        run.act(Time(600_000), parse_action("crash leader").unwrap());
-        run.seek_time(Time(1_500_000));
-        let mut refiner = Refiner::new(&run);
-        let first = refiner.follow(&run, 100);
-        assert_eq!((first.events, first.of), (100, run.moment()));
-        let all = refiner.follow(&run, u64::MAX);
-        assert_eq!((all.events, all.departures.len()), (run.moment(), 0));
-        run.seek(200);
-        assert_eq!(refiner.follow(&run, u64::MAX).events, 200);
-        let broken = run_of(
-            "servers 4\nrule strict-majority off\nat 0s partition 1 2 | 3 4\nat 10ms timeout 1\nat 10ms timeout 3\n",
-            1_000_000,
-        );
-        let found = refiner.follow(&broken, u64::MAX);
-        assert_eq!(found.of, broken.moment());
-        assert!(!found.departures.is_empty());
     }
 
     #[test]

@@ -397,12 +397,6 @@ fn verdicts(browser: &Browser<'_>, _: &Server) -> Step {
         "[data-part=linearizability]",
         "the order of the log explains",
     )?;
-    browser.click("[data-action=refine]")?;
-    says(
-        browser,
-        "[data-part=refinement]",
-        "each step is one that the specification allows",
-    )?;
     browser.click("[data-action=settle]")?;
     says(browser, "[data-part=recovery]", "It recovers")?;
     let kept = browser.run("return raftworks.state().playing")?;

@@ -1,9 +1,9 @@
 //! What is said of a whole run.
 
 use raftworks_sim::liveness::Demand;
-use raftworks_sim::{Changed, Outcome, ServerId, Told};
+use raftworks_sim::{Outcome, Told};
 
-use crate::verdicts::{Heard, KeyOrder, Linear, Recovery, RecoveryEnd, Refined};
+use crate::verdicts::{Heard, KeyOrder, Linear, Recovery, RecoveryEnd};
 
 use super::text::Text;
 use super::{missing, servers, span, time, verdicts};
@@ -15,9 +15,6 @@ pub struct Verdicts {
     pub recovery: &'static str,
     pub recovery_hint: &'static str,
     pub settle: &'static str,
-    pub refinement: &'static str,
-    pub refine: &'static str,
-    pub refine_hint: &'static str,
     pub coverage: &'static str,
     pub coverage_hint: &'static str,
     pub never: Text<1>,
@@ -43,12 +40,6 @@ pub struct Verdicts {
     pub demands: Demands,
     pub met: Text<2>,
     pub late: Text<1>,
-    pub compared_so_far: Text<2>,
-    pub compared: Text<1>,
-    pub departs: Text<1>,
-    /// What the server did; the simulator says it itself in English.
-    pub changed: fn(Changed) -> String,
-    pub departure: Text<2>,
     pub event: Text<1>,
     pub exercised_messages: &'static str,
     pub exercised_decisions: &'static str,
@@ -149,22 +140,6 @@ pub fn demanded(bound_us: u64, took_us: Option<u64>) -> String {
         Some(took) => verdicts().met.with([&span(took), &span(bound_us)]),
         None => verdicts().late.with([&span(bound_us)]),
     }
-}
-
-/// How far the comparison is, and what it found.
-pub fn refined(view: &Refined) -> String {
-    let words = verdicts();
-    match view.departures.len() {
-        0 if view.events < view.of => words.compared_so_far.with([&view.events, &view.of]),
-        0 => words.compared.with([&view.of]),
-        count => words.departs.with([&count]),
-    }
-}
-
-/// A step that the specification does not allow.
-pub fn departure(server: ServerId, what: Changed) -> String {
-    let words = verdicts();
-    words.departure.with([&server, &(words.changed)(what)])
 }
 
 /// Goes to an event.

@@ -20,7 +20,6 @@ mod next;
 mod observed;
 mod operations;
 mod properties;
-mod refining;
 mod rows;
 mod save;
 mod settings;

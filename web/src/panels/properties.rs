@@ -4,7 +4,6 @@
 use raftworks_view::{PropertyView, words};
 use yew::prelude::*;
 
-use super::refining::Refining;
 use super::verdicts::Verdicts;
 use crate::player::{Pace, Player};
 use crate::ui::icons::{Icon, icon};
@@ -17,12 +16,11 @@ pub(crate) fn Properties(ui: &Ui) -> Html {
     let views = use_view(player, Pace::Calm, (), |(), run, _| {
         raftworks_view::properties(run.world())
     });
-    let refining = use_memo(player.clone(), |player| Refining::new(player.clone()));
     html! {
         <>
             <p class="quiet">{ words::names().properties_note }</p>
             <ul class="properties">{ for views.iter().map(|view| one(player, view)) }</ul>
-            <Verdicts player={player.clone()} refining={(*refining).clone()} />
+            <Verdicts player={player.clone()} />
         </>
     }
 }

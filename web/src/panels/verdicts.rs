@@ -1,11 +1,9 @@
-//! What can be said of a whole run: linearizability, recovery, refinement, coverage.
+//! What can be said of a whole run: linearizability, recovery, coverage.
 
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::refining::Refining;
 use crate::player::{Pace, Player};
-use crate::ui::{button, use_view, use_words};
+use crate::ui::{button, use_view};
 use raftworks_view::verdicts::{Exercised, Linear, Recovery, RecoveryEnd, exercised, linear};
 use raftworks_view::words;
 
@@ -14,8 +12,6 @@ use raftworks_view::words;
 pub(crate) struct VerdictsProps {
     /// The player.
     pub player: Player,
-    /// The comparison with the specification, which outlives the dialog.
-    pub refining: Refining,
 }
 
 /// All verdicts.
@@ -43,7 +39,6 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
                     }
                 </div>
             </section>
-            <section><h3>{ words::verdicts().refinement }</h3><Refinement player={props.player.clone()} refining={props.refining.clone()} /></section>
             <section>
                 <h3>{ words::verdicts().coverage }</h3>
                 <p class="quiet">{ words::verdicts().coverage_hint }</p>
@@ -94,52 +89,6 @@ fn recovered(view: &Recovery) -> Html {
                 }) }
             </ul>
         </>
-    }
-}
-
-/// Properties of [`Refinement`].
-#[derive(Properties, PartialEq)]
-struct RefinementProps {
-    player: Player,
-    refining: Refining,
-}
-
-/// The comparison with the specification, and what it found so far.
-#[component]
-fn Refinement(props: &RefinementProps) -> Html {
-    use_words(&props.player);
-    let update = use_force_update();
-    use_effect_with(props.refining.clone(), move |refining| {
-        let again = update.clone();
-        let shown = Callback::from(move |()| again.force_update());
-        refining.show(Some(shown));
-        // What was found between the first drawing and now.
-        update.force_update();
-        let refining = refining.clone();
-        move || refining.show(None)
-    });
-    let onchange = {
-        let refining = props.refining.clone();
-        Callback::from(move |event: Event| {
-            let input = event.target_dyn_into::<HtmlInputElement>();
-            refining.switch(input.is_some_and(|input| input.checked()));
-        })
-    };
-    html! {
-        <div data-part="refinement">
-            <label class="wait"><input type="checkbox" data-action="refine" checked={props.refining.is_on()} {onchange} />{ words::verdicts().refine }</label>
-            <p class="quiet">{ words::verdicts().refine_hint }</p>
-            <div role="status">
-                if let Some(view) = props.refining.found() {
-                    <p class={(!view.departures.is_empty()).then_some("broken")}>{ words::refined(&view) }</p>
-                    <ul>
-                        { for view.departures.iter().map(|&(event, server, what)| html! {
-                            <li key={format!("{event}-{server}")}>{ words::departure(server, what) }{ " " }{ moment(&props.player, event) }</li>
-                        }) }
-                    </ul>
-                }
-            </div>
-        </div>
     }
 }
 

@@ -1,7 +1,5 @@
 //! German: why something happened, or did not, and what can be said of a run.
 
-use raftworks_sim::Changed;
-
 use crate::words::refusals::{RefusalTexts, Refusals, denial_in, read_refusal_in, skipped_in};
 use crate::words::text::{line, text};
 use crate::words::verdicts::{Demands, Verdicts};
@@ -230,9 +228,6 @@ pub(in crate::words) const VERDICTS: Verdicts = Verdicts {
     recovery: "Liveness: erholt er sich, wenn Fehler enden?",
     recovery_hint: "Ein Kern von Servern ist von da an heil, die anderen bleiben gestört. Was der Kern dann schuldet, und bis wann, folgt aus den Einstellungen. Es geschieht auf einem Zweig: dieser Lauf bleibt, wie er ist.",
     settle: "Fehler beenden und sehen, ob er sich erholt",
-    refinement: "Die Spezifikation: ist jeder Schritt erlaubt?",
-    refine: "Jeden Schritt mit der ausführbaren Spezifikation vergleichen",
-    refine_hint: "Eine zweite, kleine Beschreibung von Raft nach dem TLA+ des Autors, als Bedingungen an das, was von einem Server zu sehen ist. Sie weiß nicht, wie die Bibliothek arbeitet.",
     coverage: "Abdeckung: was hat dieser Lauf ausgeübt?",
     coverage_hint: "Dass nichts verletzt wurde, sagt wenig über einen Lauf, in dem wenig geschah.",
     never: text("Nie: {0}"),
@@ -276,13 +271,6 @@ pub(in crate::words) const VERDICTS: Verdicts = Verdicts {
     },
     met: text("nach {0} (Schranke: {1})"),
     late: text("nicht innerhalb von {0}"),
-    compared_so_far: text("{0} von {1} Ereignissen bisher verglichen, jeder Schritt ist erlaubt."),
-    compared: text(
-        "✓ Alle {0} Ereignisse verglichen: jeder Schritt ist einer, den die Spezifikation erlaubt.",
-    ),
-    departs: text("✗ {0} Schritte oder mehr, die die Spezifikation nicht erlaubt:"),
-    changed,
-    departure: text("Server {0} {1}"),
     event: text("Ereignis {0}"),
     exercised_messages: "Nachrichten, und was aus ihnen wurde",
     exercised_decisions: "Entscheidungen der Server nach den Regeln, und ihre Gründe",
@@ -398,18 +386,3 @@ const DETAILS: Details = Details {
         "Client {0} hat den Zustand nach Eintrag {1} gelesen, obwohl Eintrag {2}, der den Schlüssel ändert, schon beantwortet war, bevor er fragte",
     ),
 };
-
-/// What a server did that the specification does not allow.
-fn changed(what: Changed) -> String {
-    let text = match what {
-        Changed::Anything => "änderte sich in einem Ereignis, das ihn nicht betrifft",
-        Changed::Restart => "startete nicht von dem, was seine Platte hat",
-        Changed::Term => "änderte seinen Term ohne Grund",
-        Changed::Vote => "gab seine Stimme ohne Grund",
-        Changed::Role => "änderte seine Rolle ohne Grund",
-        Changed::Log => "änderte sein Log ohne Grund",
-        Changed::Commit => "verschob seinen commitIndex ohne Grund",
-        Changed::Applied => "wendete an, was nicht committet ist",
-    };
-    text.to_owned()
-}
