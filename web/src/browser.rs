@@ -24,10 +24,12 @@ pub use focus::{
     let_go_of_buttons, type_ahead, typed_ahead, unless_typed,
 };
 pub use gloo_events::EventListener as Listener;
+pub use gloo_timers::callback::Timeout;
+pub use gloo_timers::future::TimeoutFuture;
 pub use storage::{
     BRANCHES, CHAPTER, UNDONE, forget, load, load_for_session, store, store_for_session,
 };
-pub use turns::{Timer, Turns, sleep, soon};
+pub use turns::{Turns, soon};
 pub use workers::Workers;
 
 /// URL of the book, relative to the playground.

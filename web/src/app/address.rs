@@ -20,7 +20,7 @@ use crate::ui::Ui;
 /// How soon after a change the address follows, in milliseconds: browsers refuse more than
 /// some hundred changes a minute. What a reader begins with is known at once: whoever is quick
 /// comes back to it, too.
-const AFTER_MS: i32 = 700;
+const AFTER_MS: u32 = 700;
 
 /// What makes a step in the browser's history: another run, another action, another room,
 /// another question there.

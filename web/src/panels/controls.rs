@@ -6,13 +6,13 @@ use raftworks_view::page::{Change, Projection};
 use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::browser::{self, Timer};
+use crate::browser::{self, Timeout};
 use crate::ui::Ui;
 use raftworks_view::controls::{Choice, Control, Effect, Group, Input, SetupChange, place_among};
 use raftworks_view::words;
 
 /// Keys that follow one another this quickly are one move of a slider.
-const QUIET_MS: i32 = 250;
+const QUIET_MS: u32 = 250;
 
 /// Properties of [`ControlRow`].
 #[derive(Properties, PartialEq)]
@@ -89,7 +89,7 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
     let refused = use_state_eq(|| None::<String>);
     // Where the slider stands while it is moved, and for as long as nothing else is known.
     let moved = use_state_eq(|| None::<usize>);
-    let pending = use_mut_ref(|| None::<Timer>);
+    let pending = use_mut_ref(|| None::<Timeout>);
     {
         let (moved, refused) = (moved.setter(), refused.setter());
         use_effect_with((control.key.clone(), control.input.clone()), move |_| {
@@ -119,7 +119,7 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
                 Callback::from(move |(place, value): (usize, String)| {
                     moved.set(Some(place));
                     let act = act.clone();
-                    *pending.borrow_mut() = Some(Timer::new(QUIET_MS, move || act.emit(value)));
+                    *pending.borrow_mut() = Some(Timeout::new(QUIET_MS, move || act.emit(value)));
                 })
             };
             let moved = (*moved, moved.setter());

@@ -25,7 +25,7 @@ use raftworks_view::words;
 const MAX_LISTED: usize = 6;
 /// How long nobody has to type before the errors are told to those who do not see
 /// them, in milliseconds.
-const ANNOUNCE_AFTER_MS: i32 = 900;
+const ANNOUNCE_AFTER_MS: u32 = 900;
 
 /// What was typed and not run, and the scenario that it began as. It outlives
 /// the dialog and the page, so that closing them loses nothing.
@@ -244,7 +244,7 @@ fn use_announcement(view: &Rc<EditorView>) -> String {
     let told = said.setter();
     use_effect_with(Rc::clone(view), move |view| {
         let text = words::errors(&view.errors);
-        let wait = browser::Timer::new(ANNOUNCE_AFTER_MS, move || told.set(text));
+        let wait = browser::Timeout::new(ANNOUNCE_AFTER_MS, move || told.set(text));
         move || drop(wait)
     });
     (*said).clone()

@@ -11,7 +11,7 @@ use raftworks_sim::trace::json::{MAX_EVENTS, Replay, Telling};
 use web_sys::File;
 use yew::Callback;
 
-use crate::browser::{self, now_ms, sleep};
+use crate::browser::{self, TimeoutFuture, now_ms};
 use crate::player::Player;
 use raftworks_view::trace::Trace;
 use raftworks_view::trace::reader::{Found, MAX_FILE_BYTES, Reader, Refusal};
@@ -230,7 +230,7 @@ impl Tracing {
     async fn slice(&self, turn: u64, state: State) -> bool {
         if self.0.turn.get() == turn {
             self.set(state);
-            sleep(0).await;
+            TimeoutFuture::new(0).await;
         }
         self.0.turn.get() == turn
     }

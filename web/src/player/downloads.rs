@@ -4,8 +4,8 @@ use super::Player;
 use crate::browser;
 
 /// Delay before the first retry. It doubles up to [`MAX_RETRY_DELAY_MS`].
-const FIRST_RETRY_DELAY_MS: i32 = 500;
-const MAX_RETRY_DELAY_MS: i32 = 4_000;
+const FIRST_RETRY_DELAY_MS: u32 = 500;
+const MAX_RETRY_DELAY_MS: u32 = 4_000;
 
 /// Numbers of unfinished downloads.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
@@ -37,7 +37,7 @@ impl Player {
             on_failure();
             let mut delay_ms = FIRST_RETRY_DELAY_MS;
             loop {
-                browser::sleep(delay_ms).await;
+                browser::TimeoutFuture::new(delay_ms).await;
                 if let Some(module) = fetch().await {
                     self.count_downloads(|it| it.retrying -= 1);
                     break module;

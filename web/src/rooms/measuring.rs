@@ -21,7 +21,7 @@ const PORTION: usize = 20;
 /// How long the page itself measures before it draws again, in milliseconds.
 const TURN_MS: f64 = 10.0;
 /// How long the page waits until it tells how far it is, in milliseconds.
-const TELL_MS: i32 = 50;
+const TELL_MS: u32 = 50;
 
 struct Crew<M: Measures> {
     measuring: RefCell<M>,
