@@ -143,7 +143,67 @@ pub enum Action {
     TakeOver,
 }
 
+/// The body of [`Action::selectors`] and `Action::selectors_mut`, which differ only in mutability.
+macro_rules! selectors_of {
+    ($action:expr) => {
+        match $action {
+            Action::Crash(who)
+            | Action::Restart(who)
+            | Action::Pause(who)
+            | Action::Resume(who)
+            | Action::TimeOut(who)
+            | Action::Campaign(who)
+            | Action::Snapshot(who)
+            | Action::Wipe(who)
+            | Action::Readmit(who)
+            | Action::ForceMembers { on: who, .. } => [Some(who), None],
+            Action::Cut { from, to }
+            | Action::Restore { from, to }
+            | Action::SetLink { from, to, .. } => [Some(from), Some(to)],
+            Action::Write { to, .. }
+            | Action::Read { to, .. }
+            | Action::CompareAndSet { to, .. }
+            | Action::SendAgain { to } => [to.into(), None],
+            Action::Transfer { to, by } => [Some(to), by.into()],
+            Action::Change { change, by } => match change {
+                MemberChange::AddVoter(who)
+                | MemberChange::AddLearner(who)
+                | MemberChange::AddWitness(who)
+                | MemberChange::Remove(who) => [Some(who), by.into()],
+                MemberChange::Replace { .. } | MemberChange::Leave | MemberChange::Quorums(_) => {
+                    [None, by.into()]
+                }
+            },
+            Action::Partition(_)
+            | Action::Heal
+            | Action::Settle
+            | Action::Abandon
+            | Action::Switch(_)
+            | Action::Drop(_)
+            | Action::Duplicate(_)
+            | Action::Hold(_)
+            | Action::Release(_)
+            | Action::Fault(_)
+            | Action::Attack(_)
+            | Action::TakeOver => [None, None],
+        }
+    };
+}
+
 impl Action {
+    /// Returns the action's server arguments: first the servers that it acts on, then the other
+    /// end of a link or the server that receives an operator's request.
+    ///
+    /// Selectors nested in a partition, a [`Fault`] or an [`Attack`] are not included.
+    pub fn selectors(&self) -> [Option<&Selector>; 2] {
+        selectors_of!(self)
+    }
+
+    /// Returns mutable references to the [selectors](Action::selectors).
+    pub(crate) fn selectors_mut(&mut self) -> [Option<&mut Selector>; 2] {
+        selectors_of!(self)
+    }
+
     /// The same for this server, where it can be done to any.
     #[must_use]
     pub fn aimed_at(mut self, server: ServerId) -> Action {
@@ -173,15 +233,7 @@ impl Action {
 
     fn target_mut(&mut self) -> Option<&mut Selector> {
         match self {
-            Action::Crash(who)
-            | Action::Restart(who)
-            | Action::Pause(who)
-            | Action::Resume(who)
-            | Action::TimeOut(who)
-            | Action::Snapshot(who)
-            | Action::Wipe(who)
-            | Action::Readmit(who)
-            | Action::Transfer { to: who, .. }
+            Action::Transfer { to: who, .. }
             | Action::Fault(
                 Fault::Crash { who, .. }
                 | Fault::Slow { who, .. }
@@ -190,11 +242,11 @@ impl Action {
                 | Fault::Disk { who, .. }
                 | Fault::Clock { who, .. },
             ) => Some(who),
-            Action::Write { to, .. }
-            | Action::Read { to, .. }
-            | Action::CompareAndSet { to, .. }
-            | Action::SendAgain { to } => to.as_mut(),
-            _ => None,
+            Action::Campaign(_) | Action::Change { .. } | Action::ForceMembers { .. } => None,
+            other => match other.selectors_mut() {
+                [who, None] => who,
+                [_, Some(_)] => None,
+            },
         }
     }
 }

@@ -81,13 +81,9 @@ fn selector(who: &mut Selector, gone: ServerId) -> bool {
     }
 }
 
-fn maybe(who: Option<&mut Selector>, gone: ServerId) -> bool {
-    who.is_none_or(|who| selector(who, gone))
-}
-
 fn step(step: &mut Step, gone: ServerId) -> bool {
     let here = match &mut step.when {
-        When::On(trigger) => maybe(trigger.at.as_mut(), gone),
+        When::On(trigger) => trigger.at.as_mut().is_none_or(|who| selector(who, gone)),
         When::At(_) | When::Every { .. } | When::Now => true,
     };
     here && match &mut step.order {
@@ -100,19 +96,15 @@ fn step(step: &mut Step, gone: ServerId) -> bool {
 /// What an action of another kind names is found out by reading it: a server
 /// that there is not is an error.
 fn action(action: &mut Action, gone: ServerId) -> bool {
+    let selectors = action.selectors_mut();
+    if !selectors
+        .into_iter()
+        .flatten()
+        .all(|who| selector(who, gone))
+    {
+        return false;
+    }
     match action {
-        Action::Crash(who)
-        | Action::Restart(who)
-        | Action::Pause(who)
-        | Action::Resume(who)
-        | Action::TimeOut(who)
-        | Action::Campaign(who)
-        | Action::Snapshot(who)
-        | Action::Wipe(who)
-        | Action::Readmit(who) => selector(who, gone),
-        Action::Cut { from, to }
-        | Action::Restore { from, to }
-        | Action::SetLink { from, to, .. } => selector(from, gone) && selector(to, gone),
         Action::Partition(groups) => {
             // One group that stands alone is isolated.
             let least = groups.len().min(2);
@@ -122,34 +114,18 @@ fn action(action: &mut Action, gone: ServerId) -> bool {
             groups.retain(|group| !group.is_empty());
             groups.len() >= least
         }
-        Action::Write { to, .. }
-        | Action::Read { to, .. }
-        | Action::CompareAndSet { to, .. }
-        | Action::SendAgain { to } => maybe(to.as_mut(), gone),
-        Action::Transfer { to, by } => selector(to, gone) && maybe(by.as_mut(), gone),
-        Action::Change { change, by } => change_of(change, gone) && maybe(by.as_mut(), gone),
-        Action::ForceMembers { members, on } => {
+        Action::ForceMembers { members, .. }
+        | Action::Change {
+            change: MemberChange::Replace { members, .. },
+            ..
+        } => {
             leave_out(members, gone);
-            !members.voters.is_empty() && selector(on, gone)
+            !members.voters.is_empty()
         }
         Action::Drop(id) | Action::Duplicate(id) | Action::Hold(id) | Action::Release(id) => {
             message(id, gone)
         }
         _ => true,
-    }
-}
-
-fn change_of(change: &mut MemberChange, gone: ServerId) -> bool {
-    match change {
-        MemberChange::AddVoter(who)
-        | MemberChange::AddLearner(who)
-        | MemberChange::AddWitness(who)
-        | MemberChange::Remove(who) => selector(who, gone),
-        MemberChange::Replace { members, .. } => {
-            leave_out(members, gone);
-            !members.voters.is_empty()
-        }
-        MemberChange::Leave | MemberChange::Quorums(_) => true,
     }
 }
 

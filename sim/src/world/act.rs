@@ -39,15 +39,6 @@ impl World {
 
     pub(super) fn resolve_action(&self, action: &Action) -> Result<Groups, Skipped> {
         match action {
-            Action::Crash(who)
-            | Action::Restart(who)
-            | Action::Pause(who)
-            | Action::Resume(who)
-            | Action::TimeOut(who)
-            | Action::Campaign(who)
-            | Action::Snapshot(who)
-            | Action::Wipe(who)
-            | Action::Readmit(who) => Ok(vec![self.somebody(who)?]),
             Action::ForceMembers { members, on } => {
                 self.known(members)?;
                 Ok(vec![self.somebody(on)?])
@@ -64,31 +55,14 @@ impl World {
                 }
                 Ok(vec![who.unwrap_or_default(), asked])
             }
-            Action::Cut { from, to }
-            | Action::Restore { from, to }
-            | Action::SetLink { from, to, .. } => {
-                Ok(vec![self.somebody(from)?, self.somebody(to)?])
-            }
             Action::Partition(groups) => self.resolve_groups(groups),
-            Action::Write { to: Some(to), .. }
-            | Action::Read { to: Some(to), .. }
-            | Action::CompareAndSet { to: Some(to), .. }
-            | Action::SendAgain { to: Some(to) } => Ok(vec![self.somebody(to)?]),
             Action::Settle => Ok(vec![self.choose_core()?]),
             Action::Fault(fault) => self.resolve_fault(fault),
             Action::Attack(attack) => self.resolve_attack(attack),
-            Action::Write { to: None, .. }
-            | Action::Read { to: None, .. }
-            | Action::CompareAndSet { to: None, .. }
-            | Action::SendAgain { to: None }
-            | Action::Abandon
-            | Action::Switch(_)
-            | Action::Heal
-            | Action::TakeOver
-            | Action::Drop(_)
-            | Action::Duplicate(_)
-            | Action::Hold(_)
-            | Action::Release(_) => Ok(Vec::new()),
+            _ => {
+                let selectors = action.selectors().into_iter().flatten();
+                selectors.map(|who| self.somebody(who)).collect()
+            }
         }
     }
 

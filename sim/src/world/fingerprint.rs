@@ -296,22 +296,6 @@ fn add_action(digest: &mut Digest, action: &Action) {
             add_message(digest, *id);
         }
         // What these say is said by their words.
-        Action::SetLink { .. }
-        | Action::Campaign(_)
-        | Action::Read { .. }
-        | Action::CompareAndSet { .. }
-        | Action::SendAgain { .. }
-        | Action::Abandon
-        | Action::Transfer { .. }
-        | Action::Change { .. }
-        | Action::Snapshot(_)
-        | Action::Wipe(_)
-        | Action::Readmit(_)
-        | Action::ForceMembers { .. }
-        | Action::Settle
-        | Action::TakeOver
-        | Action::Fault(_)
-        | Action::Attack(_)
-        | Action::Switch(_) => digest.add_text(&action.to_string()),
+        _ => digest.add_text(&action.to_string()),
     }
 }

@@ -112,24 +112,8 @@ pub(super) fn acted(
 /// Whom an action means, in the order of its sentence.
 pub(super) fn meant(action: &Action) -> [Option<&Selector>; 2] {
     match action {
-        Action::Crash(who)
-        | Action::Restart(who)
-        | Action::Pause(who)
-        | Action::Resume(who)
-        | Action::TimeOut(who)
-        | Action::Campaign(who)
-        | Action::Snapshot(who)
-        | Action::Wipe(who)
-        | Action::Readmit(who)
-        | Action::ForceMembers { on: who, .. }
-        | Action::Transfer { to: who, .. } => [Some(who), None],
-        Action::Cut { from, to }
-        | Action::Restore { from, to }
-        | Action::SetLink { from, to, .. } => [Some(from), Some(to)],
-        Action::Write { to, .. } => [to.as_ref(), None],
         Action::Attack(attack) => attacked(attack),
-        Action::Change { change, .. } => [change.whom(), None],
-        _ => [None, None],
+        _ => action.selectors(),
     }
 }
 
