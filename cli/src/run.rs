@@ -108,7 +108,7 @@ fn replay(arguments: &RunArguments) -> Result<Outcome, String> {
     let mut said = said_so_far(run.world());
     let mut skipped = Vec::new();
     let mut recovery = Recovery::default();
-    while run.next_time().is_some_and(|time| time <= until) && run.step_forward().is_some() {
+    while run.next_event_by(until).is_some() {
         judge.observe(run.world());
         if let Some(story) = &mut story {
             story.observe(&run);

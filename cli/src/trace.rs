@@ -88,7 +88,7 @@ fn each_event(
     until: Time,
     mut emit: impl FnMut(&Run) -> io::Result<()>,
 ) -> io::Result<()> {
-    while run.next_time().is_some_and(|time| time <= until) && run.step_forward().is_some() {
+    while run.next_event_by(until).is_some() {
         bounded(&run)?;
         emit(&run)?;
     }

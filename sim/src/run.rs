@@ -231,6 +231,26 @@ impl Run {
         self.world.last_event()
     }
 
+    /// Steps over the next event and returns it, unless it is due after `deadline`.
+    ///
+    /// Call it in a loop to iterate over a run. This is not an [`Iterator`], so that the loop
+    /// can inspect the run between events.
+    ///
+    /// ```
+    /// # use std::sync::Arc;
+    /// # use raftworks_sim::{Run, Scenario};
+    /// let scenario = Arc::new(Scenario::parse("servers 3\nuntil 1s\n").unwrap());
+    /// let mut run = Run::new(Arc::clone(&scenario), 42);
+    /// while let Some(event) = run.next_event_by(scenario.until) {
+    ///     assert!(event.time <= scenario.until);
+    ///     assert!(run.world().violations().is_empty());
+    /// }
+    /// ```
+    pub fn next_event_by(&mut self, deadline: Time) -> Option<&Event> {
+        self.next_time().filter(|&time| time <= deadline)?;
+        self.step_forward()
+    }
+
     /// Moves the playhead to the moment after this many events, simulating what
     /// has not been simulated yet. Stops earlier when the run does.
     pub fn seek(&mut self, moment: u64) {
@@ -255,7 +275,7 @@ impl Run {
                 self.stand_at(place);
             }
         }
-        while self.next_time().is_some_and(|next| next <= time) && self.step_forward().is_some() {}
+        while self.next_event_by(time).is_some() {}
     }
 
     /// Moves the playhead to a checkpoint, and keeps the end of the run.

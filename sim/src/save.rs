@@ -183,7 +183,7 @@ fn verdicts(run: &Run) -> Vec<bool> {
     let mut run = played(run);
     let mut judge = Judge::new(Arc::clone(run.scenario()));
     judge.observe(run.world());
-    while run.next_time().is_some_and(|time| time <= until) && run.step_forward().is_some() {
+    while run.next_event_by(until).is_some() {
         judge.observe(run.world());
     }
     let verdicts = judge.finish(run.world()).into_iter();

@@ -208,6 +208,13 @@ impl World {
         }
     }
 
+    /// Simulates the next event and returns it, unless it is due after `deadline`.
+    #[inline]
+    pub fn next_event_by(&mut self, deadline: Time) -> Option<&Event> {
+        self.next_time().filter(|&time| time <= deadline)?;
+        self.step()
+    }
+
     /// The reader does something at this time, which is neither before the last
     /// event nor after the next one. If the scenario asked for it, it leaves out its own
     /// way of doing it, and goes on from here.

@@ -127,8 +127,7 @@ fn who_looks_at_the_rings_can_know() {
     let mut bets = 0;
     for (name, chapter) in chapters() {
         let mut run = Run::new(Arc::clone(&chapter), chapter.seed);
-        while run.next_time().is_some_and(|time| time <= chapter.until) {
-            run.step_forward();
+        while run.next_event_by(chapter.until).is_some() {
             let world = run.world();
             let is_new = matches!(
                 world.last_event().map(|event| &event.kind),

@@ -18,7 +18,7 @@ fn run(text: &str) -> Run {
 
 /// Runs to this time, and hands every effect over with its time.
 fn watch(run: &mut Run, until_us: u64, mut see: impl FnMut(u64, &Effect)) {
-    while run.next_time().is_some_and(|time| time.0 <= until_us) && run.step_forward().is_some() {
+    while run.next_event_by(Time(until_us)).is_some() {
         if let Some(event) = run.world().last_event() {
             for effect in &event.effects {
                 see(event.time.0, effect);
@@ -157,7 +157,7 @@ fn an_open_loop_asks_without_answers_up_to_its_bound() {
     let mut run = run(text);
     let mut most = 0;
     let mut asked = Vec::new();
-    while run.next_time().is_some_and(|time| time.0 <= 3_000_000) && run.step_forward().is_some() {
+    while run.next_event_by(Time(3_000_000)).is_some() {
         let client = &run.world().clients()[1];
         most = most.max(client.under_way().len());
         if let Some(event) = run.world().last_event() {
@@ -190,7 +190,7 @@ fn shares_of_operations_come_out() {
                 client pause 0ms timeout 1s reads 100% index\n";
     let mut run = run(text);
     let (mut kinds, mut keys) = ([0_u32; 3], BTreeSet::new());
-    while run.next_time().is_some_and(|time| time.0 <= 30_000_000) && run.step_forward().is_some() {
+    while run.next_event_by(Time(30_000_000)).is_some() {
         let Some(event) = run.world().last_event() else {
             continue;
         };

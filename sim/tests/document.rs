@@ -81,8 +81,7 @@ fn assert_passes(scenario: &Arc<Scenario>, seed: u64) {
     let mut run = Run::new(Arc::clone(scenario), seed);
     let mut judge = Judge::new(Arc::clone(scenario));
     judge.observe(run.world());
-    while run.next_time().is_some_and(|time| time <= scenario.until) && run.step_forward().is_some()
-    {
+    while run.next_event_by(scenario.until).is_some() {
         judge.observe(run.world());
     }
     let mut violations = scenario.unexpected(run.world().violations());

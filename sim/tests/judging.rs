@@ -27,7 +27,7 @@ fn verdict_in(text: &str, until: Option<Time>) -> Verdict {
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
     let mut judge = Judge::new(scenario);
     judge.observe(run.world());
-    while run.next_time().is_some_and(|time| time <= until) && run.step_forward().is_some() {
+    while run.next_event_by(until).is_some() {
         judge.observe(run.world());
     }
     let mut verdicts = judge.finish(run.world());
@@ -194,9 +194,7 @@ fn an_expected_violation_is_no_fault_and_any_other_is() {
         let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
         let mut judge = Judge::new(Arc::clone(&scenario));
         judge.observe(run.world());
-        while run.next_time().is_some_and(|time| time <= scenario.until)
-            && run.step_forward().is_some()
-        {
+        while run.next_event_by(scenario.until).is_some() {
             judge.observe(run.world());
         }
         let violations = run.world().violations();

@@ -86,8 +86,7 @@ fn on_link(run: &Run, from: ServerId, to: ServerId) -> Vec<Flight> {
 /// Steps to this time and counts messages that were lost for this reason.
 fn lost(run: &mut Run, reason: LossReason, time_us: u64) -> usize {
     let mut count = 0;
-    while run.next_time().is_some_and(|time| time.0 <= time_us) {
-        let event = run.step_forward().expect("an event");
+    while let Some(event) = run.next_event_by(Time(time_us)) {
         let so = matches!(&event.kind, EventKind::Lost { reason: why, .. } if *why == reason);
         count += usize::from(so);
     }

@@ -15,8 +15,7 @@ fn play(text: &str) -> (Vec<Verdict>, Vec<String>, Run) {
     let mut judge = Judge::new(Arc::clone(&scenario));
     let mut skipped = Vec::new();
     judge.observe(run.world());
-    while run.next_time().is_some_and(|time| time <= scenario.until) && run.step_forward().is_some()
-    {
+    while run.next_event_by(scenario.until).is_some() {
         judge.observe(run.world());
         if let Some(EventKind::Acted {
             skipped: Some(why), ..

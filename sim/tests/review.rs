@@ -446,7 +446,7 @@ fn judged(scenario: Scenario, seed: u64) -> (Run, Vec<Judgement>) {
     for seen in &first {
         review.observe(0, seen);
     }
-    while run.next_time().is_some_and(|time| time <= until) && run.step_forward().is_some() {
+    while run.next_event_by(until).is_some() {
         for seen in &watch.observe(run.world()) {
             review.observe(run.moment(), seen);
         }

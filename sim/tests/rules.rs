@@ -25,8 +25,7 @@ fn run_to_the_end(scenario: Scenario) -> Outcome {
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
     let mut judge = Judge::new(Arc::clone(&scenario));
     judge.observe(run.world());
-    while run.next_time().is_some_and(|time| time <= scenario.until) && run.step_forward().is_some()
-    {
+    while run.next_event_by(scenario.until).is_some() {
         judge.observe(run.world());
     }
     let world = run.world();

@@ -30,8 +30,7 @@ fn faults(scenario: &Arc<Scenario>, seed: u64) -> Vec<String> {
         said.extend(world.caption().map(|caption| Arc::clone(&caption.text)));
     };
     watch(run.world());
-    while run.next_time().is_some_and(|time| time <= scenario.until) && run.step_forward().is_some()
-    {
+    while run.next_event_by(scenario.until).is_some() {
         watch(run.world());
     }
     let mut faults: Vec<String> = Vec::new();

@@ -175,8 +175,7 @@ fn the_result_expects_what_goes_wrong_in_it() {
         let mut world = World::new(Arc::clone(&scenario), scenario.seed);
         let mut judge = Judge::new(Arc::clone(&scenario));
         judge.observe(&world);
-        while world.next_time().is_some_and(|time| time <= scenario.until) {
-            world.step();
+        while world.next_event_by(scenario.until).is_some() {
             judge.observe(&world);
         }
         assert!(

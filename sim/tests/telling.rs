@@ -17,8 +17,7 @@ fn run_of(text: &str) -> Run {
 /// Everything that is said up to this time, each text at its own moment.
 fn told(run: &mut Run, until: Time) -> Vec<Caption> {
     let mut told = Vec::new();
-    while run.next_time().is_some_and(|time| time <= until) {
-        let event = run.step_forward().expect("there is a next event");
+    while let Some(event) = run.next_event_by(until) {
         if matches!(event.kind, EventKind::Narrated) {
             let caption = run.world().caption().expect("something was said");
             assert_eq!(caption.time, run.world().now());

@@ -94,10 +94,7 @@ pub fn seek_caption(run: &mut Run, prefix: &str) -> Option<Time> {
         {
             return Some(world.now());
         }
-        if run.next_time()? > run.scenario().until {
-            return None;
-        }
-        run.step_forward()?;
+        run.next_event_by(run.scenario().until)?;
     }
     None
 }

@@ -243,11 +243,7 @@ mod tests {
     fn every_event_of_every_scenario_has_a_sentence() {
         for file in crate::scenarios::LIST {
             let mut run = run_of(file.text(), 0);
-            while run
-                .next_time()
-                .is_some_and(|time| time <= run.scenario().until)
-            {
-                let event = run.step_forward().unwrap();
+            while let Some(event) = run.next_event_by(run.scenario().until) {
                 let sentence = words::event_sentence(event);
                 let text = &sentence.text;
                 assert!(

@@ -84,10 +84,7 @@ fn play(scenario: &Arc<Scenario>, seed: u64) -> (Run, Vec<Verdict>) {
     let mut run = Run::new(Arc::clone(scenario), seed);
     let mut judge = Judge::new(Arc::clone(scenario));
     judge.observe(run.world());
-    while run.moment() < MAX_EVENTS
-        && run.next_time().is_some_and(|time| time <= scenario.until)
-        && run.step_forward().is_some()
-    {
+    while run.moment() < MAX_EVENTS && run.next_event_by(scenario.until).is_some() {
         judge.observe(run.world());
     }
     let verdicts = judge.finish(run.world());

@@ -108,7 +108,7 @@ pub fn outcome(run: &Run) -> Option<Outcome> {
         run.actions().to_vec(),
     );
     let mut trial = again.fork();
-    while trial.next_time().is_some_and(|time| time <= until) && trial.step_forward().is_some() {
+    while trial.next_event_by(until).is_some() {
         if trial.moment() > MOST_EVENTS {
             return None;
         }

@@ -222,10 +222,7 @@ fn of_scenario(scenario: &Arc<Scenario>, seed: u64) -> Examined {
     let mut judge = Judge::new(Arc::clone(scenario));
     judge.observe(&world);
     let mut recovery = Recovery::default();
-    while world.next_time().is_some_and(|time| time <= scenario.until) {
-        if world.step().is_none() {
-            break;
-        }
+    while world.next_event_by(scenario.until).is_some() {
         judge.observe(&world);
         recovery.observe(&world);
     }

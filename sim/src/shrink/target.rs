@@ -51,10 +51,9 @@ impl Target {
             if let Some(finding) = world.finding() {
                 return Some(Target::of(finding));
             }
-            if world.next_time().is_none_or(|time| time > scenario.until) {
+            if world.next_event_by(scenario.until).is_none() {
                 break;
             }
-            world.step();
         }
         not_recovered(scenario, seed).map(|_| Target::DoesNotRecover)
     }
@@ -122,9 +121,7 @@ impl Target {
     pub(super) fn others_in(self, scenario: &Arc<Scenario>) -> Vec<Property> {
         let mut world = World::new(Arc::clone(scenario), scenario.seed);
         world.leave_packets_out();
-        while world.next_time().is_some_and(|time| time <= scenario.until) {
-            world.step();
-        }
+        while world.next_event_by(scenario.until).is_some() {}
         let all = world
             .violations()
             .iter()

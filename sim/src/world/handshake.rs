@@ -120,8 +120,7 @@ mod tests {
         let until = scenario.until;
         let mut world = World::new(Arc::new(scenario), 3);
         let mut arrivals = BTreeMap::<_, Vec<MessageKind>>::new();
-        while world.next_time().is_some_and(|time| time <= until) {
-            let event = world.step().unwrap();
+        while let Some(event) = world.next_event_by(until) {
             if let EventKind::Delivered { message, .. } = &event.kind
                 && event.time.0 >= from_us
                 && let Some(ends) = message.servers()

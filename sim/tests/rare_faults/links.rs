@@ -109,8 +109,8 @@ fn stragglers_and_jitter_and_long_tails_change_when_messages_arrive() {
                 link 2 -> all jitter 5ms\nlink 3 -> all latency 5ms~20ms\nclient pause 5ms\n";
     let mut run = run_to(text, 0);
     let mut times: Vec<Vec<u64>> = vec![Vec::new(); 3];
-    while run.next_time().is_some_and(|time| time.0 <= 5_000_000) {
-        let sent = run.step_forward().expect("an event").sent.clone();
+    while let Some(event) = run.next_event_by(Time(5_000_000)) {
+        let sent = event.sent.clone();
         for id in sent {
             if let (Address::Server(from), Address::Server(_)) = (id.from, id.to) {
                 let flight = run.world().flight(id).expect("it just left");

@@ -72,8 +72,7 @@ fn a_slow_server_handles_one_thing_after_the_other() {
     already(&mut run, &format!("slow {follower} 3ms"));
     let mut handled = Vec::new();
     let now = run.world().now().0;
-    while run.next_time().is_some_and(|time| time.0 <= now + 300_000) {
-        let event = run.step_forward().expect("an event");
+    while let Some(event) = run.next_event_by(Time(now + 300_000)) {
         if let EventKind::Delivered { message, .. } = &event.kind
             && message.to == Address::Server(follower)
         {

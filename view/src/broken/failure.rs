@@ -75,7 +75,7 @@ pub(super) fn found(run: &Run) -> Option<Violation> {
     let mut ahead = run.fork();
     ahead.seek(run.frontier());
     for _ in 0..MOST_AHEAD {
-        if ahead.next_time().is_none_or(|time| time > until) || ahead.step_forward().is_none() {
+        if ahead.next_event_by(until).is_none() {
             break;
         }
         if let Some(violation) = harmful(ahead.world().violations()) {

@@ -133,8 +133,7 @@ fn most_lines(run: &Run, cut: &Cut) -> usize {
             let text = told(world, &caption.text);
             most = most.max(small_lines(headline(cut.read(&text), cut.room).1, cut.room).len());
         }
-        let goes_on = ahead.next_time().is_some_and(|time| time <= cut.until);
-        if !goes_on || ahead.step_forward().is_none() {
+        if ahead.next_event_by(cut.until).is_none() {
             return most;
         }
     }

@@ -57,10 +57,7 @@ impl Telling {
 
     /// The line of the next event; nothing when the run is over.
     pub fn event(&mut self) -> Option<Value> {
-        if self.is_over() {
-            return None;
-        }
-        self.run.step_forward()?;
+        self.run.next_event_by(self.until)?;
         let world = self.run.world();
         let event = world.last_event()?;
         let before = std::mem::replace(&mut self.said, said_so_far(world));
