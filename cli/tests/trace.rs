@@ -81,6 +81,22 @@ fn what_a_reader_does_is_in_the_trace() {
     assert_eq!(output.status.code(), Some(2), "no number, no time");
 }
 
+#[test]
+fn replay_compares_the_names_of_notes_but_not_their_wording() {
+    let lines = json_lines(&trace("clean-election", "raftworks"));
+    let has_note = |line: &Value| line["notes"][0].is_object();
+    let index = lines.iter().position(has_note).expect("a note");
+    for (field, same) in [("text", true), ("note", false)] {
+        let mut changed = lines.clone();
+        changed[index]["notes"][0][field] = "something else".into();
+        let changed: Vec<String> = changed.iter().map(Value::to_string).collect();
+        let text = changed.join("\n") + "\n";
+        let path = file(&format!("changed-{field}.jsonl"), text.as_bytes());
+        let outcome = json(&["check-trace", &path, "--json"]);
+        assert_eq!(outcome["replay"]["same"], same, "{field}: {outcome:#}");
+    }
+}
+
 /// The line and the name that were changed are those that are reported.
 #[test]
 fn the_first_line_that_differs_is_reported() {
