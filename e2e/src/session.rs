@@ -220,6 +220,8 @@ fn chromium(look: Look) -> Value {
         "--disable-component-update",
         "--disable-sync",
         "--disable-quic",
+        // Chromium otherwise ignores navigations beyond 200 in ten seconds, and tests are that fast.
+        "--disable-ipc-flooding-protection",
         "--force-device-scale-factor=1",
         "--hide-scrollbars",
     ];
