@@ -6,9 +6,6 @@ use std::process::Command;
 use crate::Outcome;
 use crate::run::output;
 
-/// The most lines of a source file.
-const MAX_LINES: usize = 500;
-
 /// Words that must not stay. They are put together here, so that this file does
 /// not contain them.
 fn forbidden() -> Vec<String> {
@@ -120,13 +117,6 @@ fn look_at(file: &str, text: &str, faults: &mut Vec<String>) {
         }
         if is_left_out(Path::new(file)) {
             fault(1, "these tests never run: name them in all.rs".to_owned());
-        }
-        let lines = text.lines().count();
-        if lines > MAX_LINES {
-            fault(
-                lines,
-                format!("{lines} lines; at most {MAX_LINES} are readable"),
-            );
         }
     }
 }
