@@ -1,11 +1,15 @@
 //! Settings of the embedded player: its views, its controls and the part of the run it plays.
 
+use std::pin::pin;
+use std::task::{Context, Poll, Waker};
+
 use raftworks_sim::{Run, Time};
 
 use crate::page::Panel;
 
 /// Maximum number of events that [`seek_caption`] simulates.
 const MAX_SEARCHED_EVENTS: u32 = 200_000;
+const EVENTS_PER_PAUSE: u32 = 64;
 
 /// A view shown next to the caption.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -86,7 +90,16 @@ pub fn find<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
 ///
 /// Returns `None` if the scenario ends first.
 pub fn seek_caption(run: &mut Run, prefix: &str) -> Option<Time> {
-    for _ in 0..MAX_SEARCHED_EVENTS {
+    without_pauses(seek_caption_with_pauses(run, prefix, &mut async || {}))
+}
+
+/// Like [`seek_caption`], but awaits `pause` every few events so that a browser stays responsive.
+pub(crate) async fn seek_caption_with_pauses(
+    run: &mut Run,
+    prefix: &str,
+    pause: &mut impl AsyncFnMut(),
+) -> Option<Time> {
+    for searched in 1..=MAX_SEARCHED_EVENTS {
         let world = run.world();
         if world
             .caption()
@@ -98,6 +111,17 @@ pub fn seek_caption(run: &mut Run, prefix: &str) -> Option<Time> {
             return None;
         }
         run.step_forward()?;
+        if searched % EVENTS_PER_PAUSE == 0 {
+            pause().await;
+        }
     }
     None
+}
+
+/// Runs a future whose pauses all complete at once.
+pub(crate) fn without_pauses<T>(future: impl Future<Output = T>) -> T {
+    match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(value) => value,
+        Poll::Pending => unreachable!("the future has nothing to wait for"),
+    }
 }

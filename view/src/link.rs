@@ -18,7 +18,7 @@ use raftworks_sim::{Run, RunAction, Scenario};
 use crate::page::Room;
 use crate::{scenarios, words};
 
-pub use embed::{Embed, decode_embed};
+pub use embed::{Embed, decode_embed, decode_embed_with_pauses};
 pub use lab::{lab_query, recall};
 
 /// The version that is written.

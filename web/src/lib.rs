@@ -38,8 +38,8 @@ pub fn start() {
         Mode::Page
     };
     let player = Player::new();
-    language::begin(mode, &player.clone(), move || {
-        let page = match open_first(mode, &player) {
+    language::begin(mode, &player.clone(), async move || {
+        let page = match open_first(mode, &player).await {
             Ok(page) => page,
             Err(reason) => return browser::refuse(&root, &reason),
         };
@@ -62,14 +62,22 @@ pub fn mount(root: web_sys::Element, player: Player, page: Page) -> yew::AppHand
 
 /// Opens what the address asks for, or what a newcomer should see, and says what the page shows
 /// then. An embed that cannot show what its author wants shows nothing else instead.
-fn open_first(mode: Mode, player: &Player) -> Result<Page, String> {
+async fn open_first(mode: Mode, player: &Player) -> Result<Page, String> {
     let in_room = |room| Page {
         room,
         ..Page::default()
     };
     let fragment = browser::fragment();
     if mode == Mode::Embed {
-        let embed = link::decode_embed(&browser::query(), &fragment)
+        let mut slice_start_ms = browser::now_ms();
+        let pause = async || {
+            if browser::now_ms() - slice_start_ms > player::SLICE_MS {
+                browser::sleep(0).await;
+                slice_start_ms = browser::now_ms();
+            }
+        };
+        let embed = link::decode_embed_with_pauses(&browser::query(), &fragment, pause)
+            .await
             .map_err(|error| words::embed_refused(&error))?;
         player.open_embed(&embed);
         let autoplay = embed.autoplay && !browser::prefers_reduced_motion();

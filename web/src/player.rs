@@ -34,6 +34,7 @@ pub use raftworks_view::Playhead;
 use raftworks_view::link::Source;
 use raftworks_view::pace;
 use raftworks_view::tree::{SavedRun, Tree};
+pub(crate) use replay::SLICE_MS;
 pub use search::SearchView;
 
 /// How long a drag may simulate at a time, in milliseconds.

@@ -8,7 +8,10 @@ use raftworks_sim::{Run, Time};
 use super::{
     Link, LinkError, Pairs, Source, Wanted, decode, number, pairs, shorten, source, value,
 };
-use crate::embedding::{CONTROLS, Clip, Controls, Embedding, VIEWS, View, find, seek_caption};
+use crate::embedding::{
+    CONTROLS, Clip, Controls, Embedding, VIEWS, View, find, seek_caption_with_pauses,
+    without_pauses,
+};
 use crate::{pace, words, worlds};
 
 /// The settings in the URL of an embed.
@@ -52,6 +55,16 @@ impl Embed {
 /// Parses the URL of an embed. Scenario text and share links go in the fragment, which browsers
 /// do not send to the server.
 pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
+    without_pauses(decode_embed_with_pauses(query, fragment, async || {}))
+}
+
+/// Like [`decode_embed`], but awaits `pause` every few events while it simulates the scenario to
+/// find a caption that `start` or `end` names.
+pub async fn decode_embed_with_pauses(
+    query: &str,
+    fragment: &str,
+    mut pause: impl AsyncFnMut(),
+) -> Result<Embed, LinkError> {
     let mut pairs = pairs(query.trim_start_matches('?'))?;
     pairs.extend(super::pairs(fragment.trim_start_matches('#'))?);
     let link = match value(&pairs, "v") {
@@ -66,10 +79,13 @@ pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
         Some(link) => Run::replay(Arc::clone(&scenario), link.seed, link.actions.clone()),
         None => Run::new(Arc::clone(&scenario), seed.unwrap_or(scenario.seed)),
     };
-    let (start, start_moment) = position(&pairs, "start", &mut run)?.unwrap_or((Time(0), None));
+    let start = position(&pairs, "start", &mut run, &mut pause).await?;
+    let (start, start_moment) = start.unwrap_or((Time(0), None));
     let looping = flag(&pairs, "loop").unwrap_or(false);
-    let end = position(&pairs, "end", &mut run)?.map(|(time, _)| time);
-    let end = end.or(looping.then_some(scenario.until));
+    let end = position(&pairs, "end", &mut run, &mut pause).await?;
+    let end = end
+        .map(|(time, _)| time)
+        .or(looping.then_some(scenario.until));
     let initial_us = match &link {
         Some(link) if start == Time(0) => link.time_us,
         _ => start.0,
@@ -115,10 +131,11 @@ pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
 }
 
 /// Parses a time, or the first words of a caption. For a caption, also returns the event count.
-fn position(
+async fn position(
     pairs: &Pairs,
     name: &str,
     run: &mut Run,
+    pause: &mut impl AsyncFnMut(),
 ) -> Result<Option<(Time, Option<u64>)>, LinkError> {
     let Some(text) = value(pairs, name) else {
         return Ok(None);
@@ -126,7 +143,8 @@ fn position(
     if let Some(time) = parse_time(text) {
         return Ok(Some((time, None)));
     }
-    let time = seek_caption(run, text).ok_or_else(|| bad(name, text, Wanted::TimeOrCaption))?;
+    let time = seek_caption_with_pauses(run, text, pause).await;
+    let time = time.ok_or_else(|| bad(name, text, Wanted::TimeOrCaption))?;
     Ok(Some((time, Some(run.moment()))))
 }
 
@@ -233,5 +251,16 @@ mod tests {
         );
         assert_eq!(clip("loop=1").end_us, Some(2_000_000));
         assert_eq!(clip("lang=fr"), Clip::default());
+    }
+
+    #[test]
+    fn the_search_for_a_distant_caption_pauses() {
+        let text = "#text=servers 5\nuntil 60s\nat 50s say \"Late.\"";
+        let mut pauses = 0;
+        let decoding = decode_embed_with_pauses("start=Late", text, async || pauses += 1);
+        let embed = without_pauses(decoding).unwrap();
+        assert_eq!(embed.start, Time(50_000_000));
+        assert_eq!(pauses, embed.start_moment.unwrap() / 64);
+        assert!(pauses > 10);
     }
 }

@@ -26,13 +26,13 @@ pub(crate) fn query_with(query: &str, language: Language) -> String {
 
 /// Loads the initial language, then calls `show`. If the download fails, the page starts in
 /// English and switches when a retry succeeds.
-pub(crate) fn begin(mode: Mode, player: &Player, show: impl FnOnce() + 'static) {
+pub(crate) fn begin(mode: Mode, player: &Player, show: impl AsyncFnOnce() + 'static) {
     let first = first(&browser::query(), &browser::preferred_languages());
     let player = player.clone();
     wasm_bindgen_futures::spawn_local(async move {
         let is_loaded = choose(first).await.is_some();
         announce(mode);
-        show();
+        show().await;
         if !is_loaded {
             switch(mode, &player, first).await;
         }

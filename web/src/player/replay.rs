@@ -13,7 +13,7 @@ use crate::browser;
 /// Events that are replayed at once, however slow the machine is. Most links need fewer.
 const IMMEDIATE_EVENTS: u64 = 5_000;
 /// Script time of one slice, in milliseconds.
-const SLICE_MS: f64 = 30.0;
+pub(crate) const SLICE_MS: f64 = 30.0;
 /// Events between two looks at the clock.
 const BATCH_EVENTS: u64 = 64;
 
