@@ -31,6 +31,8 @@ const PLAYER_EVENTS = ["ready", "play", "pause", "ended", "timeupdate", "leaderc
 const HANDSHAKE_TIMEOUT_MS = 5000;
 /** Time after which the page's background is read again, in case its theme switch is animated. */
 const THEME_TRANSITION_MS = 500;
+/** Delays before each retry of a failed download. */
+const RETRY_DELAYS_MS = [2000, 4000, 8000, 16000, 32000, 64000];
 const MAX_HEIGHT_PX = 4000;
 const SETUP_HELP =
   'Copy the files of the raft-playground package to your site and set the player attribute: for example, copy node_modules/raft-playground to public/raft-playground and set player="/raft-playground/".';
@@ -106,6 +108,9 @@ function defaultPlayerUrl() {
   return SCRIPT_URL && httpUrl(SCRIPT_URL) ? new URL("embed.html", SCRIPT_URL) : null;
 }
 
+/** A failure that may go away when the download is retried. */
+class DownloadError extends Error {}
+
 /** Downloads embed.html from the folder in the `player` attribute. */
 async function fetchPlayer(folder) {
   const base = folder && httpUrl(folder.replace(/\/?$/, "/"));
@@ -113,10 +118,11 @@ async function fetchPlayer(folder) {
   const url = base ? new URL("embed.html", base) : defaultPlayerUrl();
   if (!url) throw new Error(`The player was not found. ${SETUP_HELP}`);
   const response = await fetch(url).catch(() => {
-    throw new Error(
+    throw new DownloadError(
       `Could not load the player from ${url}. Check the connection. A player on another origin needs CORS headers, and the page's Content Security Policy must allow it.`,
     );
   });
+  if (response.status >= 500) throw new DownloadError(`Could not load the player from ${url} (HTTP ${response.status}).`);
   const html = response.ok ? await response.text() : "";
   // Servers for single-page apps answer every path with the app itself.
   if (!html.includes('data-mode="embed"')) throw new Error(`The player was not found at ${url}. ${SETUP_HELP}`);
@@ -133,8 +139,9 @@ async function fetchScenario(src, player) {
   const url = httpUrl(src);
   if (!url) throw new Error(`src="${src}" is not an http or https URL.`);
   const response = await fetch(url).catch(() => null);
-  if (!response?.ok) throw new Error(`Could not load the scenario from ${url}${response ? ` (HTTP ${response.status})` : ""}.`);
-  return response.text();
+  if (response?.ok) return response.text();
+  const message = `Could not load the scenario from ${url}${response ? ` (HTTP ${response.status})` : ""}.`;
+  throw !response || response.status >= 500 ? new DownloadError(message) : new Error(message);
 }
 
 /** Creates the player's frame. The query holds the settings, and the fragment the scenario. */
@@ -292,6 +299,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
   #session = null;
   /** The settings with which the current session was started, as JSON. */
   #sessionKey = "";
+  #failedDownloads = 0;
 
   constructor() {
     super();
@@ -520,7 +528,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     });
     for (const observer of [near, visible]) until(session.signal, observer).observe(this);
 
-    this.#load(session, settings).catch((error) => this.#fail(session, error.message));
+    this.#load(session, settings).catch((error) => this.#fail(session, error.message, error instanceof DownloadError));
   }
 
   async #load(session, settings) {
@@ -577,7 +585,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
 
   #receive(session, data) {
     this.#box.classList.add("connected");
-    if (data.failure) return this.#fail(session, String(data.failure));
+    if (data.failure) return this.#fail(session, String(data.failure), data.isDownload === true);
     // The poster would hide the progress of a replay, or the news of a lost connection.
     if (data.hasStatus) this.#box.classList.add("revealed");
     if (data.state) session.state = { ...data.state };
@@ -586,6 +594,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     if (!PLAYER_EVENTS.includes(data.event)) return;
     if (data.event === "ready") {
       this.#box.classList.add("revealed");
+      this.#failedDownloads = 0;
       session.ready.resolve();
     } else if (data.event === "play") {
       if (!this.together) scheduler.played(session, this.autoplay && !session.hasPlayed);
@@ -596,7 +605,7 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
     this.dispatchEvent(new CustomEvent(data.event, { detail: data.detail }));
   }
 
-  #fail(session, message) {
+  #fail(session, message, isDownload = false) {
     if (session.signal.aborted) return;
     session.close(new Error(message));
     console.error(`<raft-playground>: ${message}`);
@@ -611,6 +620,8 @@ export class RaftPlaygroundElement extends (globalThis.HTMLElement ?? class {}) 
       this.#update();
     };
     addEventListener("online", retry, { once: true });
+    const delayMs = isDownload && RETRY_DELAYS_MS[this.#failedDownloads++];
+    if (delayMs) setTimeout(retry, delayMs);
     this.dispatchEvent(new CustomEvent("error", { detail: { message } }));
   }
 }

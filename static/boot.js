@@ -39,14 +39,15 @@ if (isPage) {
   addEventListener("raftworks:ready", handOver, { once: true });
 }
 
-// Downloads the main module. Network and server errors are retried with exponential backoff.
-async function download() {
-  const url = new URL("raftworks-web_bg.wasm", import.meta.url);
+// Downloads a file. Network and server errors are retried with exponential backoff.
+async function download(name, onRetry = () => {}) {
+  const url = new URL(name, import.meta.url);
   for (let delayMs = 500; ; delayMs = Math.min(delayMs * 2, 4000)) {
     const response = await fetch(url).catch(() => null);
     if (response?.status >= 400 && response.status < 500) throw new Error(`${url}: HTTP ${response.status}`);
     const bytes = response?.ok && (await response.arrayBuffer().catch(() => null));
     if (bytes) return bytes;
+    onRetry();
     document.getElementById("boot")?.classList.add("retrying");
     say(
       "The simulator could not be loaded: the connection seems to be gone. Retrying…",
@@ -65,11 +66,18 @@ async function boot() {
     return;
   }
   try {
-    const [bytes, program] = await Promise.all([download(), import("./raftworks-web.js")]);
+    const [bytes, program] = await Promise.all([download("raftworks-web_bg.wasm"), import("./raftworks-web.js")]);
     await program.default({ module_or_path: bytes });
   } catch (error) {
-    // The guard reports panics. Browsers do not retry a failed import, so that takes a reload.
-    if (isPage) addEventListener("online", () => location.reload(), { once: true });
+    // Browsers do not retry a failed import, so the page reloads once the script is reachable
+    // again. In an embed, the element does that.
+    if (isPage) {
+      let wasUnreachable = false;
+      await download("raftworks-web.js", () => (wasUnreachable = true)).catch(() => (wasUnreachable = false));
+      if (wasUnreachable) return location.reload();
+      addEventListener("online", () => location.reload(), { once: true });
+    }
+    // The guard reports panics.
     if (!window.raftworksGuard?.isDown()) {
       say(
         "The simulator could not be loaded. Check the connection and reload the page.",

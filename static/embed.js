@@ -126,14 +126,14 @@
     content.observe(document.getElementById("app"), { childList: true, characterData: true, subtree: true });
   }
 
-  function fail(message) {
-    failure ??= message;
-    if (isConnected) post({ failure });
+  function fail(message, isDownload = false) {
+    failure ??= { failure: message, isDownload };
+    if (isConnected) post(failure);
   }
 
   function connect() {
     isConnected = true;
-    post({ failure });
+    post(failure ?? {});
     if (failure) return;
     if (window.raftworks) return start();
     const reportStatus = () => {
@@ -167,8 +167,8 @@
 
   addEventListener("raftworks:ready", countLanes, { once: true });
   addEventListener("raftworks:refused", () => fail(document.querySelector("[role=alert]").textContent));
-  addEventListener("unhandledrejection", ({ reason }) => window.raftworks || fail(`The player could not be loaded: ${reason?.message}`));
-  addEventListener("error", ({ target }) => target.src && fail(`The player could not load ${target.src}.`), true);
+  addEventListener("unhandledrejection", ({ reason }) => window.raftworks || fail(`The player could not be loaded: ${reason?.message}`, true));
+  addEventListener("error", ({ target }) => target.src && fail(`The player could not load ${target.src}.`, true), true);
   addEventListener("message", ({ source, data }) => {
     if (source !== parent || parent === window || data?.raftworks !== PROTOCOL) return;
     if (data.appearance) setAppearance(data.appearance);

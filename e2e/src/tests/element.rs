@@ -27,11 +27,7 @@ pub(super) const TESTS: &[Test] = &[
         HOST,
         long_replay,
     ),
-    test(
-        "element_retries_when_the_browser_is_back_online",
-        HOST,
-        back_online,
-    ),
+    test("element_retries_failed_downloads", HOST, back_online),
     once(test(
         "javascript_api_is_documented",
         "index.html",
@@ -199,7 +195,14 @@ fn back_online(browser: &Browser<'_>, _: &Server) -> Step {
         dispatchEvent(new Event("online"));
         same("the scenario", (await player.state()).scenario, "leader-crash");
         same("the error is shown", isShown(alertOf(player)), false);
-        same("the initial leader is announced", player.events.includes("leaderchange"), true);"#;
+        same("the initial leader is announced", player.events.includes("leaderchange"), true);
+
+        // A server that was briefly unreachable causes no `online` event.
+        window.fetch = () => Promise.resolve(new Response("", { status: 503 }));
+        const [other] = mount("<raft-playground scenario=welcome></raft-playground>");
+        contains("the error", await rejection(other.state()), "HTTP 503");
+        window.fetch = realFetch;
+        await until(() => other.events.includes("ready"));"#;
     script(browser, body)?;
     browser.errors().map(drop)
 }

@@ -145,6 +145,13 @@ fn main_module(browser: &Browser<'_>, server: &Server) -> Step {
         browser.state()?["scenario"].take(),
         "leader-crash".into(),
     )?;
+
+    // A failed import cannot be repeated, so the page reloads itself.
+    block(browser, &["*/raftworks-web.js"])?;
+    visit(browser, server, "index.html")?;
+    browser.wait("the error message", retrying)?;
+    block(browser, &[])?;
+    browser.wait_ready()?;
     browser.errors().map(drop)
 }
 
