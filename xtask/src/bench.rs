@@ -40,13 +40,9 @@ pub(crate) fn figures() -> Outcome {
     ])?)
 }
 
-/// Measures the core, the search for an order of operations, the exploration of a small
-/// cluster, shrinking and the simulator beside others.
+/// Compares the core with other Raft libraries, and the simulator with other simulators.
 pub(crate) fn libraries() -> Outcome {
     program("bench", &[])?;
-    program("linearizability", &[])?;
-    run(command("explore", "target/bench").args(["--bin", "beside"]))?;
-    program("shrink", &[])?;
     let mut simulators = command("simulators", "target/bench-simulators");
     run(simulators.env("RUSTFLAGS", FOR_MADSIM))
 }

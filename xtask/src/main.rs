@@ -86,7 +86,7 @@ enum Command {
     Size,
     /// Run the benchmarks of the simulator and the playground
     Bench {
-        /// Compare the core, the simulator and the checkers with other libraries instead
+        /// Compare the core and the simulator with other libraries instead
         #[arg(long)]
         libraries: bool,
         /// Measure how long the fuzzer and a model checker take to detect a disabled rule instead
