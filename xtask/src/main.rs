@@ -6,7 +6,6 @@ mod bench;
 mod browsers;
 mod campaign;
 mod check;
-mod links;
 mod many_machines;
 mod offline;
 mod optimize;

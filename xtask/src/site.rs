@@ -6,7 +6,7 @@ use std::process::Command;
 
 use crate::page::{self, DIST};
 use crate::run::{cargo, copy_folder, files_in, run};
-use crate::{Outcome, links, package, tools};
+use crate::{Outcome, package, tools};
 
 /// Crates whose API documentation is published.
 const CRATES: [&str; 3] = ["raftworks-core", "raftworks-sim", "raftworks-labs"];
@@ -50,9 +50,19 @@ pub(crate) fn build(
     let _ = std::fs::remove_dir_all(&api);
     copy_folder(Path::new(API).join("doc"), &api)?;
     package::pack(base_url)?.ok_or("the book links to the npm tarball; install Node.js and npm")?;
-    links::check(&book_folder)?;
     println!("The site is in {DIST}/; copy it to any folder of any static host.");
     Ok(())
+}
+
+/// Checks that every local link in the built book leads to an existing file and anchor.
+pub(crate) fn check_links() -> Outcome {
+    let mut lychee = Command::new("lychee");
+    lychee.args(["--offline", "--include-fragments", "--no-progress"]);
+    lychee.args(["--index-files", "index.html"]);
+    // The fragment of a link to the playground is a share link, not an anchor.
+    lychee.args(["--exclude", r"/dist/index\.html#"]);
+    lychee.arg(format!("{DIST}/book/**/*.html"));
+    run(lychee.env("PATH", tools::lychee()?))
 }
 
 /// Builds the book into `folder`.

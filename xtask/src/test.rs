@@ -269,7 +269,8 @@ fn release() -> Outcome {
 /// With the command line that the tests were run with: to build another one takes minutes.
 fn site() -> Outcome {
     run_command(&mut cargo(&["test", "--workspace", "--quiet", "--no-run"]))?;
-    site::build(true, None, Some("target/debug/raftworks mdbook"))
+    site::build(true, None, Some("target/debug/raftworks mdbook"))?;
+    site::check_links()
 }
 
 fn wasm() -> Outcome {
