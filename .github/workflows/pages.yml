@@ -23,7 +23,7 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/.cache/raftworks
-          key: site-tools-${{ hashFiles('Cargo.toml', 'xtask/src/*.rs') }}
+          key: site-tools-${{ hashFiles('Cargo.toml', 'tools/xtask/src/**') }}
           restore-keys: site-tools-
       - uses: actions/configure-pages@v5
         id: pages

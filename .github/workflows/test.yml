@@ -42,7 +42,7 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/.cache/raftworks
-          key: test-tools-${{ hashFiles('Cargo.toml', 'xtask/src/*.rs') }}
+          key: test-tools-${{ hashFiles('Cargo.toml', 'tools/xtask/src/**') }}
           restore-keys: test-tools-
       - if: ${{ !inputs.full }}
         run: cargo xtask test

@@ -1,5 +1,5 @@
 //! Checks every text output against the hostile strings in `view/tests/hostile.json`.
-//! Outputs that a browser reads are also checked in `e2e/src/tests/hostile.rs`.
+//! Outputs that a browser reads are also checked in `tools/e2e/src/tests/hostile.rs`.
 
 use std::fmt::Write as _;
 use std::process::Command;

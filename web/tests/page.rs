@@ -1,5 +1,5 @@
 //! The page in a real browser: it mounts, and answers to JavaScript; and it asks for frames
-//! only when there is something to draw. What readers do is tested end to end (`e2e/`).
+//! only when there is something to draw. What readers do is tested end to end (`tools/e2e/`).
 
 #![cfg(target_arch = "wasm32")]
 

@@ -1,0 +1,305 @@
+//! Feeds the strings in `view/tests/hostile.json` to every output that a browser reads.
+//!
+//! Pages are served without a Content Security Policy, so that only escaping protects them.
+//! A payload that runs sets `top.pwned`.
+
+use std::fmt::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use serde_json::{Value, json};
+
+use super::{Test, once, test};
+use crate::browser::{Browser, Step, equal};
+use crate::server::Server;
+
+const PLAYGROUND: &str = "unprotected/index.html#room=explore";
+
+pub(super) const TESTS: &[Test] = &[
+    once(test("hostile_links_stay_text", PLAYGROUND, links)),
+    once(test("hostile_settings_stay_text", PLAYGROUND, settings)),
+    once(test("hostile_traces_stay_text", PLAYGROUND, traces)),
+    once(test(
+        "hostile_scenarios_stay_text_in_mdbook",
+        "host.html",
+        book,
+    )),
+    once(test("hostile_scenarios_stay_text_in_svg", "host.html", svg)),
+];
+
+/// Defines `injected(root)`, which describes any markup that a payload has created, and
+/// `until(condition)`, which waits.
+const HELPERS: &str = "
+    const injected = (root) => top.pwned ? 'a script ran' : root.querySelector(
+        'img[src=x], [onerror], [onload], [onfocus], [href^=javascript], [src*=\"//pwned\"]:not([src^=data])'
+    )?.outerHTML ?? [...root.querySelectorAll('script, style')].find(it => it.textContent.includes('pwned'))?.outerHTML ?? null;
+    const frame = () => new Promise(requestAnimationFrame);
+    const until = async (condition) => {
+        const deadline = performance.now() + 20000;
+        while (!condition()) {
+            if (performance.now() > deadline) throw new Error(`timed out: ${condition}`);
+            await frame();
+        }
+    };
+    const $ = (selector) => document.querySelector(selector);";
+
+/// Runs `script` as the body of an async function that can use [`HELPERS`], and fails if it
+/// returns anything or leaves injected markup in the page.
+fn assert_clean(browser: &Browser<'_>, what: &str, script: &str, arguments: &Value) -> Step {
+    let script = format!(
+        "{HELPERS} return (async () => {{ {script} }})().then(found => found ?? injected(document), String)"
+    );
+    equal(what, browser.run_with(&script, arguments)?, Value::Null)
+}
+
+/// Returns each hostile string with a scenario that contains it wherever text is allowed.
+fn cases() -> Step<Vec<(String, String)>> {
+    let strings: Vec<String> =
+        serde_json::from_str(include_str!("../../../../view/tests/hostile.json"))
+            .map_err(|error| error.to_string())?;
+    let quoted = |text: &str| {
+        let text = text.replace('\\', "\\\\").replace('"', "\\\"");
+        format!("\"{}\"", text.replace('\n', "\\n").replace('\r', "\\r"))
+    };
+    let case = |text: String| {
+        let mut value = text.clone();
+        while value.len() > 64 {
+            value.pop();
+        }
+        let scenario = include_str!("../../../../view/tests/hostile.raft")
+            .replace("$TEXT", &quoted(&text))
+            .replace("$VALUE", &quoted(&value))
+            .replace("$COMMENT", &text.replace(['\n', '\r'], " "));
+        (text, scenario)
+    };
+    Ok(strings.into_iter().map(case).collect())
+}
+
+/// Opens each scenario from a link and visits the views, dialogs and downloads that show its
+/// text. Then puts the string into the other fields of a link.
+fn links(browser: &Browser<'_>, _: &Server) -> Step {
+    const SCRIPT: &str = "
+        const [text, scenario, seed] = arguments;
+        const open = (fields) => { location.hash = new URLSearchParams({ v: 2, ...fields }); };
+        open({ text: scenario, seed, room: 'explore' });
+        await until(() => raftworks.state().seed === String(seed));
+        let found = null;
+        const look = async () => { await frame(); await frame(); found ??= injected(document); };
+        for (const time of [35000, 150000, 290000]) {
+            raftworks.seekTime(time);
+            await look();
+        }
+        for (const tab of ['events', 'values', 'requests', 'logs']) {
+            $(`[data-tab=${tab}]`).click();
+            await look();
+        }
+        $('[data-does=share]').click();
+        await until(() => $('[data-part=embed-code]'));
+        const snippet = (part) => new DOMParser().parseFromString($(`[data-part=${part}]`).value, 'text/html');
+        for (const url of [
+            snippet('embed-code').querySelector('raft-playground').getAttribute('link'),
+            snippet('frame-code').querySelector('iframe').getAttribute('src'),
+        ]) {
+            if (new URLSearchParams(url.split('#')[1]).get('text') !== scenario) return `wrong snippet: ${url}`;
+        }
+        $('[data-action=close-dialog]').click();
+        for (const field of ['v', 'scenario', 'do']) {
+            open({ scenario: 'welcome', [field]: text });
+            await look();
+        }
+        await until(() => $('[data-part=notice]'));
+        return found;";
+    for (seed, (text, scenario)) in cases()?.iter().enumerate() {
+        let arguments = json!([text, scenario, 1000 + seed]);
+        assert_clean(browser, &format!("{text:?}"), SCRIPT, &arguments)?;
+    }
+    // Control: without escaping, a payload does run in this page.
+    browser.run(
+        "document.body.insertAdjacentHTML('beforeend', '<img src=\"data:,\" onerror=top.pwned=1>')",
+    )?;
+    browser
+        .wait("the control payload", "return top.pwned === 1")
+        .map(drop)
+}
+
+/// Opens the benchmark lab from a link whose settings become the label of a chart.
+fn settings(browser: &Browser<'_>, _: &Server) -> Step {
+    const SCRIPT: &str = "
+        const [scenario, index] = arguments;
+        // Semicolons separate settings, and commas separate values.
+        const title = scenario.match(/\\ntitle \"([^\\n]*)/)[1].replace(/[;,]/g, '');
+        const label = `title \"${index} `;
+        const text = 'servers 1\\nuntil 30ms\\nelection-timeout 2ms..3ms\\nheartbeat 1ms\\nclient pause 5ms';
+        location.hash = new URLSearchParams({ v: 2, text, room: 'speed', with: label + title });
+        await until(() => [...document.querySelectorAll('svg text')].some(it => it.textContent.includes(label)));";
+    for (index, (text, scenario)) in cases()?.iter().enumerate() {
+        assert_clean(
+            browser,
+            &format!("{text:?}"),
+            SCRIPT,
+            &json!([scenario, index]),
+        )?;
+    }
+    Ok(())
+}
+
+/// Opens a trace whose server names and values are hostile, and a file that is not a trace.
+fn traces(browser: &Browser<'_>, _: &Server) -> Step {
+    const SCRIPT: &str = "
+        const [text] = arguments;
+        const choose = async (contents) => {
+            $('[data-action=another-trace]')?.click();
+            await until(() => $('[data-part=trace-file]:enabled'));
+            const transfer = new DataTransfer();
+            transfer.items.add(new File([contents], text));
+            $('[data-part=trace-file]').files = transfer.files;
+            $('[data-part=trace-file]').dispatchEvent(new Event('change', { bubbles: true }));
+        };
+        await choose(JSON.stringify({ server: 1, role: text }));
+        await until(() => $('[data-part=trace-error]'));
+        const found = injected(document);
+        // Names are limited to 64 bytes.
+        const name = text.slice(-64);
+        await choose([name, 'b'].map(server => JSON.stringify({
+            server, role: 'leader', term: 1, voted_for: name, applied: [{ index: 1, value: server }],
+        })).join('\\n'));
+        await until(() => $('[data-part=observed]'));
+        $('[data-part=observed]').dispatchEvent(new KeyboardEvent('keydown', { key: 'End', bubbles: true }));
+        await frame();
+        return found;";
+    super::ways::find(browser, "import export etcd")?;
+    for (text, _) in cases()? {
+        assert_clean(browser, &format!("{text:?}"), SCRIPT, &json!([text]))?;
+    }
+    Ok(())
+}
+
+/// Builds a real mdBook with a player for each scenario, inside a list in a block quote.
+fn book(browser: &Browser<'_>, server: &Server) -> Step {
+    const SCRIPT: &str = "
+        const [scenarios] = arguments;
+        const players = [...document.querySelectorAll('blockquote li > raft-playground')];
+        if (players.length !== scenarios.length) return `${players.length} players`;
+        for (const [index, player] of players.entries()) {
+            // HTML cannot represent NUL.
+            const scenario = scenarios[index].replaceAll('\\0', '\\ufffd');
+            if (player.getAttribute('text') !== scenario) return `changed: ${player.getAttribute('text')}`;
+            if (player.previousElementSibling.querySelector('code').textContent !== scenario) return `listing ${index}`;
+            await player.querySelector('img').decode();
+        }";
+    let (site, cases) = (Site::new("book")?, cases()?);
+    let mut chapter = String::from("# Hostile\n\n");
+    for (index, (_, scenario)) in cases.iter().enumerate() {
+        site.write(&format!("src/{index}.raft"), scenario)?;
+        let _ = writeln!(
+            chapter,
+            "> 1. Step\n>    ```raft play file={index}.raft text start=150ms loading=click\n>    ```\n"
+        );
+    }
+    site.write("src/chapter.md", &chapter)?;
+    site.write("src/SUMMARY.md", "- [Hostile](chapter.md)\n")?;
+    let command = json!(format!("'{}' mdbook", raftworks()?.display()));
+    let player = json!(server.url("unprotected/"));
+    let config = format!("[preprocessor.raftworks]\ncommand = {command}\nplayer = {player}\n");
+    site.write("book.toml", &config)?;
+    run(Command::new("mdbook").arg("build").arg(&site.0))?;
+
+    let book = Server::start(&site.0.join("book"))?;
+    let scenarios: Vec<&String> = cases.iter().map(|(_, scenario)| scenario).collect();
+    for page in ["print.html", "chapter.html"] {
+        browser.go(&book.url(&format!("unprotected/{page}")))?;
+        assert_clean(browser, page, SCRIPT, &json!([scenarios]))?;
+    }
+    let play = "await customElements.whenDefined('raft-playground');
+        const { caption } = await document.querySelectorAll('raft-playground')[1].state();
+        if (caption !== arguments[0]) return `the caption is ${caption}`;";
+    assert_clean(browser, "the player", play, &json!([cases[1].0]))?;
+    browser.go(&book.url("unprotected/chapter.html?search=hostile"))?;
+    let search = "await until(() => $('#mdbook-searchresults li'))";
+    assert_clean(browser, "search results", search, &json!([]))?;
+    browser.go("about:blank")
+}
+
+/// Opens rendered SVGs as documents, where scripts would run, rather than as images.
+fn svg(browser: &Browser<'_>, _: &Server) -> Step {
+    const SCRIPT: &str = "
+        for (const name of arguments[0]) {
+            const iframe = Object.assign(document.createElement('iframe'), { src: name });
+            await new Promise(resolve => { iframe.onload = resolve; document.body.append(iframe); });
+            const svg = iframe.contentDocument;
+            const found = svg.querySelector('parsererror')?.textContent ?? injected(svg);
+            if (found || !svg.querySelector('svg text')) return `${name}: ${found}`;
+            iframe.remove();
+        }";
+    let (site, mut names) = (Site::new("svg")?, Vec::new());
+    site.write(
+        "index.html",
+        "<!doctype html><link rel=\"icon\" href=\"data:,\"><body>",
+    )?;
+    for (index, (_, scenario)) in cases()?.iter().enumerate() {
+        site.write("scenario.raft", scenario)?;
+        for (view, option) in [("picture", "--at"), ("sequence", "--to")] {
+            let name = format!("{index}-{view}.svg");
+            let mut render = Command::new(raftworks()?);
+            render.args([
+                "render",
+                "scenario.raft",
+                "--view",
+                view,
+                option,
+                "150ms",
+                "-o",
+                &name,
+            ]);
+            run(render.current_dir(&site.0))?;
+            names.push(name);
+        }
+    }
+    let server = Server::start(&site.0)?;
+    browser.go(&server.url("unprotected/index.html"))?;
+    assert_clean(browser, "SVG documents", SCRIPT, &json!([names]))
+}
+
+/// A temporary directory that is removed on drop.
+struct Site(PathBuf);
+
+impl Site {
+    fn new(name: &str) -> Step<Site> {
+        let name = format!("raftworks-hostile-{name}-{}", std::process::id());
+        let site = Site(std::env::temp_dir().join(name));
+        std::fs::create_dir_all(site.0.join("src")).map_err(|error| error.to_string())?;
+        Ok(site)
+    }
+
+    fn write(&self, name: &str, contents: &str) -> Step {
+        std::fs::write(self.0.join(name), contents)
+            .map_err(|error| format!("{name}: {error}").into())
+    }
+}
+
+impl Drop for Site {
+    fn drop(&mut self) {
+        let _ = std::fs::remove_dir_all(&self.0);
+    }
+}
+
+/// Returns the path of the CLI: `$RAFTWORKS`, or the debug build.
+fn raftworks() -> Step<PathBuf> {
+    let path = std::env::var_os("RAFTWORKS").unwrap_or_else(|| "target/debug/raftworks".into());
+    let path = Path::new(&path);
+    let help = "build the CLI, or set RAFTWORKS to its path";
+    path.canonicalize()
+        .map_err(|error| format!("{}: {error}; {help}", path.display()).into())
+}
+
+/// Runs a command, which must succeed without warnings. mdBook only warns about broken HTML.
+fn run(command: &mut Command) -> Step {
+    let output = command
+        .output()
+        .map_err(|error| format!("{command:?}: {error}"))?;
+    let messages = String::from_utf8_lossy(&output.stderr);
+    if output.status.success() && !messages.contains("WARN") {
+        return Ok(());
+    }
+    Err(format!("{command:?} failed: {messages}").into())
+}

@@ -1,0 +1,153 @@
+//! Where the element loads its player from, and what an untrusted player or attribute can do.
+
+use serde_json::json;
+
+use super::element::{HOST, script};
+use super::{Test, test};
+use crate::browser::{Browser, Step, equal};
+use crate::server::Server;
+
+const BLANK: &str = "blank/host.html";
+
+pub(super) const TESTS: &[Test] = &[
+    test("element_runs_sandboxed_from_an_npm_cdn", BLANK, cdn),
+    test("element_distrusts_players_on_other_origins", BLANK, foreign),
+    test("element_explains_why_the_player_is_missing", HOST, missing),
+    test("element_survives_hostile_attribute_values", BLANK, hostile),
+];
+
+/// Loads the element's script and checks its export.
+fn import(browser: &Browser<'_>, url: &str) -> Step {
+    let body = format!(
+        "const {{ RaftPlaygroundElement }} = await import({});
+         same('the exported class', RaftPlaygroundElement === customElements.get('raft-playground'), true)",
+        json!(url)
+    );
+    script(browser, &body).map(drop)
+}
+
+/// German and the logs view are in modules that the frame downloads later.
+fn cdn(browser: &Browser<'_>, server: &Server) -> Step {
+    import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
+    let body = r#"
+        const [player] = mount("<raft-playground src=/element-test.raft views='picture logs' lang=de start=1s></raft-playground>");
+        const { servers, time_us } = await player.state();
+        same("the run", [servers.length, time_us], [6, 1e6]);
+        same("access to the frame", frameOf(player).contentDocument, null);
+
+        const html = await (await fetch("/cdn/embed.html")).text();
+        const playground = /data-playground="(.*?)"/.exec(html)[1];
+        same("the link", (await player.toLink()).split(/[?#]/)[0], playground);
+        return playground !== "";"#;
+    let has_playground = script(browser, body)?;
+    browser.player_frame("raft-playground")?;
+    let body = r#"
+        await until(() => document.querySelectorAll(".logs tbody tr").length === 6);
+        same("the origin and language", [origin, document.documentElement.lang], ["null", "de"]);
+        return isShown(document.querySelector("[data-part=open-page]"));"#;
+    let has_link = script(browser, body)?;
+    browser.frame(None)?;
+    equal("the link to the playground", has_link, has_playground)
+}
+
+fn foreign(browser: &Browser<'_>, server: &Server) -> Step {
+    import(browser, "/raft-playground/raft-playground.js")?;
+    let cdn = json!(server.other_origin_url("cdn/"));
+    let body = r#"
+        for (const folder of [cdn, "/redirect/"]) {
+            const [player] = mount(`<raft-playground scenario=leader-crash player=${folder}></raft-playground>`);
+            await player.state();
+            const { sandbox } = frameOf(player);
+            same(`the sandbox for ${folder}`, [sandbox.contains("allow-scripts"), sandbox.contains("allow-same-origin")], [true, false]);
+            Object.assign(player, { scenario: null, src: "/element-test.raft" });
+            contains("the error", await rejection(player.state()), "src cannot be used");
+        }
+
+        const [player] = mount(`<raft-playground scenario=leader-crash player=${cdn}></raft-playground>`);
+        await player.state();
+        player.addEventListener("click", () => player.events.push("click"));
+        player.addEventListener("caption", () => player.events.push(player.offsetHeight));
+        player.events.length = 0;
+        // A message from the page itself is not from the player.
+        postMessage({ raftworks: 1, event: "ended" }, "*");"#;
+    script(browser, &format!("const cdn = {cdn}; {body}"))?;
+    browser.player_frame("raft-playground")?;
+    browser.run(
+        "parent.postMessage({ raftworks: 1, event: 'click' }, '*');
+         parent.postMessage({ raftworks: 1, event: 'caption', height: 1e9 }, '*')",
+    )?;
+    browser.frame(None)?;
+    let body = r#"
+        const [player] = players();
+        await until(() => player.events.length > 0);
+        same("forged events and height", player.events, ["caption", 4000]);"#;
+    script(browser, body)?;
+    browser.errors().map(drop)
+}
+
+fn missing(browser: &Browser<'_>, _: &Server) -> Step {
+    let body = r#"
+        const cases = [
+            ["scenario=leader-crash player=/nowhere/", "copy node_modules/raft-playground"],
+            ["scenario=leader-crash player=/blank/", "copy node_modules/raft-playground"],
+            ["scenario=leader-crash player=//localhost:1/", "Content Security Policy"],
+            ["scenario=leader-crash player='javascript://x/%0Atop.pwned=1;//x/'", "not an http or https URL"],
+            ["src=nowhere.raft", "HTTP 404"],
+            ["scenario=leader-crash text='servers 3'", "exactly one"],
+            ["scenario=nothing height=200", "figure-7"],
+        ];
+        for (const [attributes, message] of cases) {
+            const [player] = mount(`<raft-playground ${attributes}><img src=icon.svg alt="" width=300 height=200></raft-playground>`);
+            contains("the rejection", await rejection(player.state()), message);
+            const alert = alertOf(player);
+            contains("the alert", alert.innerText, message);
+            const { x, y } = alert.getBoundingClientRect();
+            const isOnTop = player.shadowRoot.elementFromPoint(x + 9, y + 9) === alert;
+            same("alert, poster and events", [isOnTop, isShown(player.firstChild), player.events], [true, true, ["error"]]);
+        }"#;
+    script(browser, body)?;
+    browser.errors().map(drop)
+}
+
+/// Values that reach the frame are tested with the CDN, because `srcdoc` puts them into markup.
+fn hostile(browser: &Browser<'_>, server: &Server) -> Step {
+    // Relative URLs must not resolve to the blank host, which has a page for every path.
+    browser.run("history.replaceState(null, '', '/nowhere/')")?;
+    import(browser, &server.other_origin_url("cdn/raft-playground.js"))?;
+    let strings = include_str!("../../../../view/tests/hostile.json");
+    let body = r#"
+        console.error = console.warn = () => {};
+        const create = (attributes) => {
+            const player = document.createElement("raft-playground");
+            for (const [name, value] of Object.entries(attributes)) player.setAttribute(name, value);
+            document.body.replaceChildren(player);
+            return player;
+        };
+        const outline = (root) => [...root.querySelectorAll("*")].map((it) => `${it.localName} ${it.getAttributeNames()}`);
+        const frameOutline = async (player) => {
+            const { srcdoc } = await until(() => frameOf(player));
+            return outline(new DOMParser().parseFromString(srcdoc, "text/html"));
+        };
+        const expected = await frameOutline(create({ scenario: "x", loading: "eager" }));
+        const passed = ["seed", "start", "end", "speed", "views", "controls", "theme", "lang", "title", "width", "height"];
+        for (const value of strings) {
+            for (const name of ["player", "src"]) {
+                const player = create(name === "src" ? { src: value } : { scenario: "leader-crash", player: value });
+                same(`${name}=${value} is rejected`, (await rejection(player.state())) !== "(resolved)", true);
+                same("the alert's elements and the frame", [alertOf(player).children.length, frameOf(player)], [0, null]);
+            }
+            for (const source of ["scenario", "text", "link"]) {
+                const player = create({ ...Object.fromEntries(passed.map((name) => [name, value])), [source]: source === "link" ? `#${value}` : value, loading: "eager" });
+                same(`the frame's markup for ${value}`, await frameOutline(player), expected);
+                same("the title's elements", player.shadowRoot.querySelector("b").children.length, 0);
+            }
+        }
+
+        // The player quotes a value in its error message, which the element then shows.
+        const player = create({ scenario: strings[2] });
+        contains("the error", await rejection(player.state()), "onerror");
+        same("the alert's elements", alertOf(player).children.length, 0);
+        same("injected script", "pwned" in window, false);"#;
+    script(browser, &format!("const strings = {strings}; {body}"))?;
+    browser.errors().map(drop)
+}

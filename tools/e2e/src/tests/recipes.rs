@@ -1,0 +1,40 @@
+//! Opens the sites that `tools/xtask/src/recipes.rs` builds from `docs/embed-docs.md`.
+
+use super::{Test, once, test};
+use crate::browser::{Browser, Step};
+use crate::server::Server;
+
+pub(super) const NAME: &str = "every_recipe_shows_a_cluster";
+
+pub(super) const TESTS: &[Test] = &[once(test(NAME, "host.html", all))];
+
+/// The page that each tool generates, and the script that checks it.
+const PAGES: [(&str, &str); 9] = [
+    ("mdbook/my-book/book/chapter_1.html", ELEMENTS),
+    ("mkdocs/site/failover/index.html", ELEMENTS),
+    ("sphinx/_build/index.html", ELEMENTS),
+    ("docusaurus/build/index.html", ELEMENTS),
+    ("rustdoc/build/raft/index.html", ELEMENTS),
+    ("html/index.html", ELEMENTS),
+    ("html/frame.html", FRAME),
+    ("jupyter/raft.html", FRAME),
+    ("readme/index.html", IMAGE),
+];
+
+const ELEMENTS: &str = "const players = [...document.querySelectorAll('raft-playground')];
+    return players.length > 0 && customElements.whenDefined('raft-playground')
+        .then(() => Promise.all(players.map(player => player.state())))
+        .then(states => states.every(state => state.servers.length > 1))";
+const FRAME: &str =
+    "return document.querySelector('iframe').contentWindow.raftworks?.state().servers.length > 1";
+const IMAGE: &str = "return document.querySelector('img').naturalWidth > 0";
+
+fn all(browser: &Browser<'_>, server: &Server) -> Step {
+    for (page, is_ready) in PAGES {
+        browser.go(&server.url(&format!("unprotected/recipes/{page}")))?;
+        browser.wait(page, is_ready)?;
+        // Ignore the tools' own errors, such as web fonts that cannot be fetched.
+        browser.errors()?;
+    }
+    Ok(())
+}

@@ -1,0 +1,129 @@
+//! Static checks: formatting, lints, documentation, versions and repository hygiene.
+
+use std::path::Path;
+
+use serde_json::Value;
+
+use crate::Outcome;
+use crate::run::{cargo, output, run};
+use crate::{release, tidy, tools};
+
+/// Runs all checks except [`docs`], the quickest first.
+pub(crate) fn all() -> Outcome {
+    tidy::check()?;
+    rust_version()?;
+    trunk_watches_all_crates()?;
+    release::check_packages()?;
+    tools::rustup("component", "rustfmt", "it checks the format")?;
+    run(&mut cargo(&["fmt", "--all", "--check"]))?;
+    format_of_benchmarks()?;
+    tools::rustup("component", "clippy", "it finds mistakes")?;
+    run(&mut cargo(&[
+        "clippy",
+        "--workspace",
+        "--all-targets",
+        "--quiet",
+        "--",
+        "-D",
+        "warnings",
+    ]))?;
+    tools::rustup("target", tools::WASM, "the page is compiled to WebAssembly")?;
+    let for_page = [
+        "clippy",
+        "--package",
+        "raftworks-web",
+        "--all-targets",
+        "--target",
+        tools::WASM,
+    ];
+    run(cargo(&for_page).args(["--quiet", "--", "-D", "warnings"]))
+}
+
+/// Builds the API documentation with warnings denied.
+pub(crate) fn docs() -> Outcome {
+    let docs = [
+        "doc",
+        "--workspace",
+        "--no-deps",
+        "--quiet",
+        "--exclude",
+        "xtask",
+        "--exclude",
+        "e2e",
+    ];
+    run(cargo(&docs).env("RUSTDOCFLAGS", "-D warnings"))
+}
+
+/// Checks that Trunk rebuilds the playground when any workspace crate that it uses changes.
+fn trunk_watches_all_crates() -> Outcome {
+    let config = std::fs::read_to_string("Trunk.toml").map_err(|error| error.to_string())?;
+    let watched = config.lines().find(|line| line.starts_with("watch = "));
+    let mut tree = cargo(&["tree", "--package", "raftworks-web", "--edges", "normal"]);
+    let tree = output(tree.args(["--prefix", "none"])).ok_or("cargo tree failed")?;
+    for line in tree
+        .lines()
+        .filter_map(|line| line.strip_prefix("raftworks-"))
+    {
+        let folder = line.split(' ').next().unwrap_or_default();
+        if !watched.is_some_and(|it| it.contains(&format!("\"{folder}\""))) {
+            return Err(format!("add \"{folder}\" to the watch list in Trunk.toml"));
+        }
+    }
+    Ok(())
+}
+
+/// The benchmarks are a workspace of their own, which is compiled only to be run.
+fn format_of_benchmarks() -> Outcome {
+    let root = Path::new("tools/bench");
+    let folders = std::fs::read_dir(root).map_err(|error| format!("tools/bench/: {error}"))?;
+    let inner = folders.flatten().map(|folder| folder.path());
+    for folder in inner.chain([root.to_owned()]) {
+        let manifest = folder.join("Cargo.toml");
+        if manifest.exists() {
+            run(cargo(&["fmt", "--check", "--manifest-path"]).arg(manifest))?;
+        }
+    }
+    Ok(())
+}
+
+/// The `rust-version` that we state is the highest that a dependency of what we
+/// ship or test asks for: not lower, which would be untrue, and not higher.
+fn rust_version() -> Outcome {
+    let packages = packages()?;
+    let version_of = |package: &Value| package["rust_version"].as_str().map(parse_version);
+    let ours = packages
+        .iter()
+        .find(|package| package["name"] == "raftworks-sim");
+    let ours = ours
+        .and_then(version_of)
+        .ok_or("raftworks-sim states no rust-version")?;
+    let others = packages
+        .iter()
+        .filter(|package| !package["source"].is_null());
+    let asked = others.filter_map(|package| {
+        let name = package["name"].as_str().unwrap_or_default().to_owned();
+        version_of(package).map(|version| (version, name))
+    });
+    let (highest, name) = asked.max().ok_or("no dependency states its rust-version")?;
+    if ours == highest {
+        println!("rust-version {}.{} is what {name} asks for", ours.0, ours.1);
+        return Ok(());
+    }
+    Err(format!(
+        "rust-version is {}.{}, but {name} asks for {}.{}: state that in Cargo.toml",
+        ours.0, ours.1, highest.0, highest.1
+    ))
+}
+
+/// Ours, and all that they need, as cargo describes them.
+fn packages() -> Result<Vec<Value>, String> {
+    let mut metadata = cargo(&["metadata", "--format-version", "1"]);
+    let text = output(&mut metadata).ok_or("cargo metadata failed; is Cargo.lock up to date?")?;
+    let metadata: Value = serde_json::from_str(&text).map_err(|error| error.to_string())?;
+    Ok(metadata["packages"].as_array().cloned().unwrap_or_default())
+}
+
+fn parse_version(text: &str) -> (u32, u32) {
+    let mut parts = text.split('.').map(|part| part.parse().unwrap_or(0));
+    (parts.next().unwrap_or(0), parts.next().unwrap_or(0))
+}

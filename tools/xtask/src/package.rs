@@ -1,0 +1,157 @@
+//! Packs and tests `raft-playground`, the npm package with the element and the player's files.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use crate::page::{self, DIST};
+use crate::run::{copy_folder, files_in, output, run};
+use crate::{Outcome, tools};
+
+/// The folder in which the package is assembled.
+const STAGING: &str = "./target/raft-playground";
+/// The folder in which the test projects of `embed/tests` are built.
+const PROJECTS: &str = "target/raft-playground-tests";
+const TARBALL: &str = concat!("raft-playground-", env!("CARGO_PKG_VERSION"), ".tgz");
+const TYPESCRIPT: &str = "7.1.2";
+
+/// Files that are packed from the repository instead of from the build.
+const SOURCES: [&str; 5] = [
+    "embed/package.json",
+    "embed/README.md",
+    "embed/raft-playground.d.ts",
+    "LICENSE-APACHE",
+    "LICENSE-MIT",
+];
+/// Extensions of the player's files in the build, apart from `embed.html`.
+const ASSETS: [&str; 4] = ["css", "js", "svg", "wasm"];
+/// Assets that only the full playground loads.
+const PLAYGROUND_ONLY: [&str; 3] = ["first.css", "offline.js", "worker.js"];
+/// The attribute with which `embed.html` links to the playground next to it.
+const PLAYGROUND_LINK: &str = "data-playground=\"index.html\"";
+
+/// Packs the player in `dist/` and returns the tarball's path, or `None` if npm is missing.
+///
+/// The packed player links to the playground at `base_url`, which
+/// [`parse_base_url`](crate::site::parse_base_url) has validated. Without one, it has no link.
+pub(crate) fn pack(base_url: Option<&str>) -> Outcome<Option<PathBuf>> {
+    if output(Command::new("npm").arg("--version")).is_none() {
+        println!("npm is not installed; skipping the npm package.");
+        return Ok(None);
+    }
+    let staging = Path::new(STAGING);
+    create_empty(staging)?;
+    let assets = files_in(DIST)?.into_iter().filter(|path| is_asset(path));
+    for path in SOURCES.into_iter().map(PathBuf::from).chain(assets) {
+        let copy = staging.join(path.file_name().unwrap_or_default());
+        fs::copy(&path, copy).map_err(at(&path))?;
+    }
+    let (built, packed) = (
+        Path::new(DIST).join("embed.html"),
+        staging.join("embed.html"),
+    );
+    let html = fs::read_to_string(&built).map_err(at(&built))?;
+    fs::write(&packed, link_to_playground(&html, base_url)?).map_err(at(&packed))?;
+    run(Command::new("npm").args(["pack", "--silent", "--pack-destination", DIST, STAGING]))?;
+    tarball().map(Some)
+}
+
+/// Tests the tarball in `dist/` as a dependency of two projects: strict TypeScript without
+/// React's types, and a React app that is rendered in Node and then hydrated in Chromium.
+pub(crate) fn test() -> Outcome {
+    let typescript = tools::npm_package("typescript", TYPESCRIPT, "it checks the package's types");
+    let (typescript, esbuild) = typescript
+        .zip(tools::esbuild())
+        .ok_or("the package tests need npm; install Node and try again")?;
+    let [plain, react] = [install("plain")?, install("react")?];
+    for project in [&plain, &react] {
+        run(Command::new(typescript.join(".bin/tsc")).current_dir(project))?;
+    }
+    let esbuild = |arguments: &[&str]| {
+        let mut command = Command::new(esbuild.join("esbuild"));
+        command.args(["--bundle", "--format=esm", "--log-level=warning"]);
+        run(command.args(arguments).current_dir(&react))
+    };
+    // The packages stay external, so that Node itself imports the element.
+    esbuild(&["server.tsx", "--packages=external", "--outfile=server.js"])?;
+    esbuild(&["client.tsx", "--outfile=client.js"])?;
+    let html = output(Command::new("node").arg("server.js").current_dir(&react));
+    let html = html.ok_or(format!("failed: node {PROJECTS}/react/server.js"))?;
+    let index = react.join("index.html");
+    fs::write(&index, html).map_err(at(&index))?;
+    run(page::end_to_end(&["test", "--filter", "react_app"])?.env("REACT_APP", &react))
+}
+
+/// Copies a project from `embed/tests` and installs the tarball in it. Returns its folder.
+fn install(name: &str) -> Outcome<PathBuf> {
+    let project = Path::new(PROJECTS).join(name);
+    create_empty(&project)?;
+    copy_folder(Path::new("embed/tests").join(name), &project)?;
+    let mut npm = Command::new("npm");
+    npm.args(["install", "--no-package-lock", "--prefer-offline"]);
+    npm.args(["--no-audit", "--no-fund", "--loglevel=error"]);
+    run(npm.arg(tarball()?).current_dir(&project))?;
+    Ok(project)
+}
+
+fn tarball() -> Outcome<PathBuf> {
+    let path = Path::new(DIST).join(TARBALL);
+    if !path.is_file() {
+        return Err(format!(
+            "{DIST}/{TARBALL} is missing; run `cargo xtask site`"
+        ));
+    }
+    std::path::absolute(&path).map_err(at(&path))
+}
+
+fn is_asset(path: &Path) -> bool {
+    let is_in =
+        |list: &[&str], part: Option<&OsStr>| list.iter().any(|it| part == Some(OsStr::new(it)));
+    path.parent() == Some(Path::new(DIST))
+        && is_in(&ASSETS, path.extension())
+        && !is_in(&PLAYGROUND_ONLY, path.file_name())
+}
+
+/// Points `embed.html` at the hosted playground, or at none.
+fn link_to_playground(html: &str, base_url: Option<&str>) -> Outcome<String> {
+    if !html.contains(PLAYGROUND_LINK) {
+        return Err(format!("embed.html does not contain {PLAYGROUND_LINK}"));
+    }
+    let url = base_url.map(|base| format!("{}/index.html", base.trim_end_matches('/')));
+    let link = format!("data-playground=\"{}\"", url.unwrap_or_default());
+    Ok(html.replace(PLAYGROUND_LINK, &link))
+}
+
+fn create_empty(folder: &Path) -> Outcome {
+    if folder.exists() {
+        fs::remove_dir_all(folder).map_err(at(folder))?;
+    }
+    fs::create_dir_all(folder).map_err(at(folder))
+}
+
+/// Prefixes an I/O error with the path that caused it.
+fn at(path: &Path) -> impl Fn(std::io::Error) -> String {
+    move |error| format!("{}: {error}", path.display())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_package_has_the_workspace_version() {
+        let manifest = include_str!("../../../embed/package.json");
+        let manifest: serde_json::Value = serde_json::from_str(manifest).unwrap();
+        assert_eq!(manifest["version"], env!("CARGO_PKG_VERSION"));
+    }
+
+    #[test]
+    fn the_packed_player_links_to_the_base_url_or_to_nothing() {
+        let html = include_str!("../../../embed.html");
+        let hosted = link_to_playground(html, Some("https://example.com/raftworks/")).unwrap();
+        assert!(hosted.contains("data-playground=\"https://example.com/raftworks/index.html\""));
+        let unhosted = link_to_playground(html, None).unwrap();
+        assert!(unhosted.contains("data-playground=\"\""));
+    }
+}

@@ -1,0 +1,88 @@
+//! Running other programs, with their commands shown.
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use crate::Outcome;
+
+/// Goes to the root of the workspace, wherever the command was called.
+pub(crate) fn enter_root() -> Outcome {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
+    let root = root.ok_or("the workspace has no root")?;
+    std::env::set_current_dir(root).map_err(|error| error.to_string())
+}
+
+/// A command line as one would type it.
+pub(crate) fn shown(command: &Command) -> String {
+    let words = std::iter::once(command.get_program()).chain(command.get_args());
+    let words = words.map(|word| {
+        let word = word.to_string_lossy();
+        if word.contains(' ') {
+            format!("'{word}'")
+        } else {
+            word.into_owned()
+        }
+    });
+    words.collect::<Vec<_>>().join(" ")
+}
+
+/// Runs a command; its failure names the command.
+pub(crate) fn run(command: &mut Command) -> Outcome {
+    println!("$ {}", shown(command));
+    let status = command.status();
+    match status {
+        Ok(status) if status.success() => Ok(()),
+        Ok(_) => Err(format!("failed: {}", shown(command))),
+        Err(error) => Err(format!("cannot run {}: {error}", shown(command))),
+    }
+}
+
+/// Runs a command for what it prints, or nothing when it fails.
+pub(crate) fn output(command: &mut Command) -> Option<String> {
+    let output = command.stderr(Stdio::null()).output().ok()?;
+    let text = String::from_utf8(output.stdout).ok()?;
+    output.status.success().then_some(text)
+}
+
+/// The kind of this machine, as the compiler names it.
+pub(crate) fn host() -> Outcome<String> {
+    let version = output(Command::new("rustc").arg("-vV")).ok_or("rustc -vV failed")?;
+    let mut lines = version.lines();
+    let host = lines.find_map(|line| line.strip_prefix("host: "));
+    Ok(host.ok_or("rustc does not name its host")?.to_owned())
+}
+
+/// `cargo` with these words.
+pub(crate) fn cargo(words: &[&str]) -> Command {
+    let mut command = Command::new("cargo");
+    command.args(words);
+    command
+}
+
+/// Lists all files below a folder, sorted.
+pub(crate) fn files_in(folder: impl AsRef<Path>) -> Outcome<Vec<PathBuf>> {
+    let folder = folder.as_ref();
+    let failed = |error| format!("{}: {error}", folder.display());
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(folder).map_err(failed)? {
+        let path = entry.map_err(failed)?.path();
+        if path.is_dir() {
+            files.extend(files_in(&path)?);
+        } else {
+            files.push(path);
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+/// Copies all files below `from` into `to`.
+pub(crate) fn copy_folder(from: impl AsRef<Path>, to: &Path) -> Outcome {
+    for file in files_in(&from)? {
+        let target = to.join(file.strip_prefix(&from).unwrap_or(&file));
+        std::fs::create_dir_all(target.parent().unwrap_or(to))
+            .and_then(|()| std::fs::copy(&file, &target))
+            .map_err(|error| format!("{}: {error}", target.display()))?;
+    }
+    Ok(())
+}

@@ -1,0 +1,124 @@
+//! Builds the site into `dist/`: the playground, the book (`book/`), the API documentation
+//! (`api/`) and the npm tarball.
+
+use std::path::Path;
+use std::process::Command;
+
+use crate::page::{self, DIST};
+use crate::run::{cargo, copy_folder, files_in, run};
+use crate::{Outcome, package, tools};
+
+/// Crates whose API documentation is published.
+const CRATES: [&str; 3] = ["raftworks-core", "raftworks-sim", "raftworks-labs"];
+/// A separate target folder, so that no other crate's documentation is included.
+const API: &str = "target/api";
+/// Stands for the site's address in the book's sources.
+const PLACEHOLDER_URL: &str = "https://example.com/raftworks/";
+
+/// Validates `--base-url`, and adds the trailing slash.
+pub(crate) fn parse_base_url(url: &str) -> Outcome<String> {
+    let rest = url.strip_prefix("https://").or(url.strip_prefix("http://"));
+    // These characters need no escaping in HTML, JavaScript or a shell.
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-._~:/%@".contains(c);
+    match rest {
+        Some(rest) if rest.starts_with(char::is_alphanumeric) && rest.chars().all(is_plain) => {
+            Ok(format!("{}/", url.trim_end_matches('/')))
+        }
+        _ => Err(format!(
+            "expected an http(s) URL without a query, such as {PLACEHOLDER_URL}"
+        )),
+    }
+}
+
+/// Builds the site. With `keep_page`, reuses the playground in `dist/`. `preprocessor`
+/// overrides the command in `book.toml`, which runs in `docs/`.
+pub(crate) fn build(
+    keep_page: bool,
+    base_url: Option<&str>,
+    preprocessor: Option<&str>,
+) -> Outcome {
+    if keep_page {
+        page::built()?;
+    } else {
+        page::build()?;
+    }
+    let book_folder = Path::new(DIST).join("book");
+    book(&book_folder, base_url, preprocessor)?;
+    let mut doc = cargo(&["doc", "--no-deps", "--quiet", "--target-dir", API]);
+    run(doc.args(CRATES.iter().flat_map(|name| ["--package", name])))?;
+    let api = Path::new(DIST).join("api");
+    let _ = std::fs::remove_dir_all(&api);
+    copy_folder(Path::new(API).join("doc"), &api)?;
+    package::pack(base_url)?.ok_or("the book links to the npm tarball; install Node.js and npm")?;
+    println!("The site is in {DIST}/; copy it to any folder of any static host.");
+    Ok(())
+}
+
+/// Checks that every local link in the built book leads to an existing file and anchor.
+pub(crate) fn check_links() -> Outcome {
+    let mut lychee = Command::new("lychee");
+    lychee.args(["--offline", "--include-fragments", "--no-progress"]);
+    lychee.args(["--index-files", "index.html"]);
+    // The fragment of a link to the playground is a share link, not an anchor.
+    lychee.args(["--exclude", r"/dist/index\.html#"]);
+    lychee.arg(format!("{DIST}/book/**/*.html"));
+    run(lychee.env("PATH", tools::lychee()?))
+}
+
+/// Builds the book into `folder`.
+pub(crate) fn book(folder: &Path, base_url: Option<&str>, preprocessor: Option<&str>) -> Outcome {
+    let mut mdbook = Command::new("mdbook");
+    mdbook.envs(preprocessor.map(|command| ("MDBOOK_PREPROCESSOR__RAFTWORKS__COMMAND", command)));
+    mdbook.args(["build", "docs", "--dest-dir"]).arg(folder);
+    run(mdbook.env("PATH", tools::mdbook()?))?;
+    base_url.map_or(Ok(()), |url| fill_in_base_url(folder, url))
+}
+
+fn fill_in_base_url(folder: &Path, url: &str) -> Outcome {
+    for file in files_in(folder)? {
+        // The search index, a script, holds the text of the pages too.
+        if file
+            .extension()
+            .is_some_and(|it| it == "html" || it == "js")
+        {
+            std::fs::read_to_string(&file)
+                .and_then(|text| std::fs::write(&file, text.replace(PLACEHOLDER_URL, url)))
+                .map_err(|error| format!("{}: {error}", file.display()))?;
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn base_urls_are_validated_and_end_in_a_slash() {
+        for url in ["https://raft.test/a", "https://raft.test/a/"] {
+            assert_eq!(parse_base_url(url).as_deref(), Ok("https://raft.test/a/"));
+        }
+        for url in [
+            "",
+            "raft.test",
+            "https://",
+            "javascript:1",
+            "https://a/\"><b>",
+            "http://a/?b",
+        ] {
+            assert!(parse_base_url(url).is_err(), "{url}");
+        }
+    }
+
+    #[test]
+    fn the_base_url_replaces_the_placeholder_in_every_page() {
+        let book = std::env::temp_dir().join(format!("raftworks-book-{}", std::process::id()));
+        let page = book.join("chapters/page.html");
+        std::fs::create_dir_all(book.join("chapters")).unwrap();
+        std::fs::write(&page, format!("{PLACEHOLDER_URL}a {PLACEHOLDER_URL}b")).unwrap();
+        fill_in_base_url(&book, "https://raft.test/").unwrap();
+        let text = std::fs::read_to_string(&page).unwrap();
+        assert_eq!(text, "https://raft.test/a https://raft.test/b");
+        std::fs::remove_dir_all(book).unwrap();
+    }
+}

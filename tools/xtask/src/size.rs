@@ -1,0 +1,159 @@
+//! Download sizes (raw, gzip and brotli), and their limits.
+
+use std::io::Write as _;
+use std::path::Path;
+
+use flate2::Compression;
+use flate2::write::GzEncoder;
+
+use crate::page::DIST;
+use crate::run::{cargo, run};
+use crate::{Outcome, split, tools};
+
+/// Limits in bytes, after brotli compression.
+const FIRST_ANIMATION_LIMIT: usize = 30_000;
+const INTERACTIVE_LIMIT: usize = 495_000;
+const ELEMENT_LIMIT: usize = 10_000;
+
+/// Target for the core compiled to WebAssembly, in uncompressed bytes.
+const CORE_TARGET: usize = 100_000;
+
+/// Scripts and style sheets that both the playground and an embed load first.
+const SHELL: [&str; 5] = [
+    "guard.js",
+    "boot.js",
+    "picture.css",
+    "style.css",
+    "panels.css",
+];
+/// With these and [`SHELL`], the playground shows an animation.
+const PAGE: [&str; 2] = ["index.html", "first.css"];
+const ELEMENT: &str = "raft-playground.js";
+const EMBED: [&str; 4] = [ELEMENT, "embed.html", "embed.css", "embed.js"];
+/// The main module and its glue, which hold the player and all built-in scenarios.
+const PROGRAM: [&str; 3] = [
+    "raftworks-web.js",
+    "__wasm_split.js",
+    "raftworks-web_bg.wasm",
+];
+
+#[derive(Clone, Copy, Default)]
+struct Size {
+    raw: usize,
+    gzip: usize,
+    brotli: usize,
+}
+
+impl Size {
+    fn with(self, other: Size) -> Size {
+        Size {
+            raw: self.raw + other.raw,
+            gzip: self.gzip + other.gzip,
+            brotli: self.brotli + other.brotli,
+        }
+    }
+}
+
+fn size_of(path: &Path) -> Outcome<Size> {
+    let bytes = std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()))?;
+    let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
+    let gzip = gzip.write_all(&bytes).and_then(|()| gzip.finish());
+    let gzip = gzip.map_err(|error| error.to_string())?;
+    let parameters = brotli::enc::BrotliEncoderParams {
+        quality: 11,
+        lgwin: 24,
+        ..Default::default()
+    };
+    let mut squeezed = Vec::new();
+    brotli::BrotliCompress(&mut bytes.as_slice(), &mut squeezed, &parameters)
+        .map_err(|error| error.to_string())?;
+    Ok(Size {
+        raw: bytes.len(),
+        gzip: gzip.len(),
+        brotli: squeezed.len(),
+    })
+}
+
+fn line(name: &str, size: Size) {
+    println!(
+        "{name:<32} {:>9} {:>9} {:>9}",
+        size.raw, size.gzip, size.brotli
+    );
+}
+
+/// Prints the sizes of the downloads that have a limit, and fails if one exceeds it.
+pub(crate) fn check() -> Outcome {
+    println!(
+        "{:<32} {:>9} {:>9} {:>9}",
+        "Download (bytes)", "raw", "gzip", "brotli"
+    );
+    let total = |files: &[&str]| {
+        let mut sizes = files
+            .iter()
+            .map(|name| size_of(&Path::new(DIST).join(name)));
+        sizes.try_fold(Size::default(), |sum, size| Outcome::Ok(sum.with(size?)))
+    };
+    let (shell, program) = (total(&SHELL)?, total(&PROGRAM)?);
+    let page = shell.with(total(&PAGE)?);
+    let embed = shell.with(total(&EMBED)?);
+    let mut exceeded = Vec::new();
+    for (name, size, limit) in [
+        ("first animation", page, FIRST_ANIMATION_LIMIT),
+        (
+            "interactive: visit or share link",
+            page.with(program),
+            INTERACTIVE_LIMIT,
+        ),
+        ("interactive: embed", embed.with(program), INTERACTIVE_LIMIT),
+        (ELEMENT, total(&[ELEMENT])?, ELEMENT_LIMIT),
+    ] {
+        line(name, size);
+        println!(
+            "    limit {limit} (brotli), ratio {:.2}",
+            size.brotli as f64 / limit as f64
+        );
+        if size.brotli > limit {
+            exceeded.push(format!("{name}: {} bytes, limit {limit}", size.brotli));
+        }
+    }
+    if exceeded.is_empty() {
+        return Ok(());
+    }
+    Err(format!("download too large: {}", exceeded.join("; ")))
+}
+
+/// Like [`check`], but also prints the sizes of the lazy modules and of the core.
+pub(crate) fn print() -> Outcome {
+    let within_limits = check();
+    println!("Loaded on first use");
+    for module in split::lazy_parts(Path::new(DIST)).map_err(|error| error.to_string())? {
+        let file = module.file_name().unwrap_or_default().to_string_lossy();
+        line(
+            file.split('-').next().unwrap_or_default(),
+            size_of(&module)?,
+        );
+    }
+    core()?;
+    within_limits
+}
+
+/// The core alone, with a driver that uses all of it.
+fn core() -> Outcome {
+    tools::rustup("target", tools::WASM, "the core is compiled to WebAssembly")?;
+    let mut build = cargo(&[
+        "build",
+        "--quiet",
+        "--profile",
+        "small",
+        "--package",
+        "driver",
+    ]);
+    build.args(["--target", tools::WASM, "--target-dir", "target/bench"]);
+    run(build.args(["--manifest-path", "tools/bench/Cargo.toml"]))?;
+    let module = format!("target/bench/{}/small/driver.wasm", tools::WASM);
+    let size = size_of(Path::new(&module))?;
+    let ratio = size.raw as f64 / CORE_TARGET as f64;
+    line("the core, with a driver", size);
+    println!("    target {CORE_TARGET} raw, ratio {ratio:.2}");
+    Ok(())
+}
