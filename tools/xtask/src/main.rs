@@ -1,0 +1,164 @@
+//! Build, test and release tasks: `cargo xtask serve`, `cargo xtask test` and others.
+//!
+//! Each task installs the tools that it needs, and prints the commands that it runs.
+
+mod bench;
+mod browsers;
+mod campaign;
+mod check;
+mod many_machines;
+mod offline;
+mod optimize;
+mod package;
+mod page;
+mod published;
+mod recipes;
+mod release;
+mod reproducible;
+mod run;
+mod serve;
+mod site;
+mod size;
+mod split;
+mod test;
+mod tidy;
+mod tools;
+
+use std::process::ExitCode;
+
+use clap::{Parser, Subcommand};
+
+/// Build, test and release tasks of the Raftworks workspace
+#[derive(Parser)]
+#[command(bin_name = "cargo xtask", arg_required_else_help = true)]
+struct Arguments {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Subcommand)]
+enum Command {
+    /// Run the playground on 127.0.0.1 and rebuild it when a file changes
+    Serve {
+        /// Port to listen on; if it is in use, the next free one is taken
+        #[arg(long, default_value_t = 8080)]
+        port: u16,
+        /// Build with optimizations
+        #[arg(long)]
+        release: bool,
+    },
+    /// Build the optimized playground into dist/
+    Build,
+    /// Build the playground, the book, the API docs and the npm package into dist/
+    Site {
+        /// URL at which the site will be hosted, for snippets and links
+        #[arg(long, value_name = "URL", value_parser = site::parse_base_url)]
+        base_url: Option<String>,
+        /// Reuse the playground that is already in dist/
+        #[arg(long)]
+        keep_page: bool,
+    },
+    /// Check formatting, lints and repository hygiene
+    Check,
+    /// Run the test suite
+    Test {
+        /// Also run the slow steps: more browsers, accessibility, packaging and others
+        #[arg(long)]
+        full: bool,
+        /// Run only the steps whose name contains STEP, including those of --full
+        #[arg(long, value_name = "STEP")]
+        only: Option<String>,
+        /// List the steps
+        #[arg(long)]
+        list: bool,
+    },
+    /// Run the pre-release checks that take hours
+    Campaign {
+        /// Run only the steps whose name contains STEP
+        #[arg(long, value_name = "STEP")]
+        only: Option<String>,
+        /// List the steps
+        #[arg(long)]
+        list: bool,
+    },
+    /// Print download sizes and check their limits
+    Size,
+    /// Run the benchmarks of the simulator and the playground
+    Bench {
+        /// Compare the core and the simulator with other libraries instead
+        #[arg(long)]
+        libraries: bool,
+        /// Measure how long the fuzzer and a model checker take to detect a disabled rule instead
+        #[arg(long, conflicts_with = "libraries")]
+        find: bool,
+        /// Options for --find, e.g. `--find -- --seconds 10 --rule one-vote`
+        #[arg(last = true, requires = "find", value_name = "OPTIONS")]
+        words: Vec<String>,
+    },
+    /// Build the CLI with profile-guided optimization for this CPU, and measure it
+    Optimize,
+    /// Check the safety properties in every reachable state of three servers, within bounds
+    ModelCheck {
+        /// Use larger bounds (about five minutes and 7 GB of memory)
+        #[arg(long)]
+        all: bool,
+    },
+    /// Run mutation testing on the core, and list the mutants that survive
+    Mutants {
+        /// Use the hand-written mutants instead, and measure how soon the fuzzer finds each
+        #[arg(long)]
+        subtle: bool,
+        /// List the hand-written mutants
+        #[arg(long, requires = "subtle")]
+        list: bool,
+        /// Modules of core/src or lines (e.g. read:70); with --subtle, mutant names [default: all]
+        names: Vec<String>,
+    },
+    /// Take screenshots of every view into shots/, at three widths in both themes
+    Shots {
+        /// Regenerate the README's screenshots instead
+        #[arg(long)]
+        readme: bool,
+    },
+}
+
+/// Result of a task. The error message says what to do next.
+pub(crate) type Outcome<T = ()> = Result<T, String>;
+
+fn main() -> ExitCode {
+    let outcome = run::enter_root().and_then(|()| match Arguments::parse().command {
+        Command::Serve { port, release } => serve::run(port, release),
+        Command::Build => page::build(),
+        Command::Site {
+            base_url,
+            keep_page,
+        } => site::build(keep_page, base_url.as_deref(), None),
+        Command::Check => check::all(),
+        Command::Test { full, only, list } => test::run(full, only.as_deref(), list),
+        Command::Campaign { only, list } => campaign::run(only.as_deref(), list),
+        Command::Size => page::build().and_then(|()| size::print()),
+        Command::Bench {
+            find: true, words, ..
+        } => bench::find(&words),
+        Command::Bench {
+            libraries: true, ..
+        } => bench::libraries(),
+        Command::Bench { .. } => bench::figures(),
+        Command::Optimize => optimize::command_line().map(drop),
+        Command::ModelCheck { all } => bench::explore(all),
+        Command::Mutants {
+            subtle: true,
+            list,
+            names,
+        } => bench::subtle(&names, list),
+        Command::Mutants { names, .. } => bench::mutants(&names),
+        Command::Shots { readme } => page::shots(readme),
+    });
+    match outcome {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(message) => {
+            eprintln!("\n{message}");
+            ExitCode::FAILURE
+        }
+    }
+}
