@@ -91,8 +91,8 @@ struct ActionReport<'a> {
     waiting: usize,
 }
 
-impl<'a> From<&'a raftworks_labs::report::Report> for ActionReport<'a> {
-    fn from(report: &'a raftworks_labs::report::Report) -> ActionReport<'a> {
+impl<'a> From<&'a raftworks_sim::recovery_report::Report> for ActionReport<'a> {
+    fn from(report: &'a raftworks_sim::recovery_report::Report) -> ActionReport<'a> {
         ActionReport {
             time_us: report.at.0,
             action: &report.action,

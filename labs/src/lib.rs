@@ -18,7 +18,6 @@ pub mod limits;
 pub mod overlap;
 pub mod plan;
 pub mod quorum;
-pub mod report;
 pub mod sample;
 pub mod search;
 pub mod threats;

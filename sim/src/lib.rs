@@ -51,6 +51,7 @@ pub mod proof;
 pub mod protection;
 pub mod pulse;
 mod queue;
+pub mod recovery_report;
 pub mod refusal;
 #[cfg(feature = "report")]
 pub mod report;

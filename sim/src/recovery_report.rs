@@ -1,8 +1,8 @@
 //! What came of something that was done to the cluster: a crash, a restart, a handover, a
 //! change of members, a cut.
 
-use crate::election::serves;
-use raftworks_sim::{Action, EventKind, Host, Index, Record, Run, Time, World};
+use crate::outlook::{Outlook, Standing};
+use crate::{Action, EventKind, Host, Index, Record, Run, Time, World};
 
 /// How many events are watched at a time.
 const MOST_EVENTS: u32 = 1_000;
@@ -59,7 +59,7 @@ impl Reports {
     pub fn observe(&mut self, world: &World) {
         let now = world.now();
         self.pass(now);
-        self.is_stopped = !serves(world);
+        self.is_stopped = !matches!(Outlook::new(world).standing(), Standing::Serves(_));
         if let Some(report) = &mut self.open
             && !self.is_stopped
             && report.caught_up_us.is_none()
@@ -200,7 +200,7 @@ fn agree(world: &World) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use raftworks_sim::Scenario;
+    use crate::Scenario;
     use std::sync::Arc;
 
     fn reports(text: &str) -> Vec<Report> {
