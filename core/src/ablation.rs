@@ -1,6 +1,7 @@
-//! What a server does that lacks a rule, where that is more than leaving
-//! something out. Without the feature `ablation` every rule is kept, and the
-//! compiler removes all of this.
+//! Deliberately incorrect behavior for disabled rules, in the cases where disabling a rule takes
+//! more than skipping a check.
+//!
+//! Without the `ablation` feature, every rule is enabled and the compiler removes these branches.
 
 use alloc::vec::Vec;
 
@@ -18,7 +19,8 @@ use crate::server::Server;
 use crate::types::{Index, Position, Term};
 
 impl<C: Command, O: Observer> Server<C, O> {
-    /// What must never be forgotten (Figure 2, "persistent state").
+    /// Returns the term and vote to persist (Figure 2, "persistent state"), omitting any part whose
+    /// rule is disabled.
     pub(crate) fn state_to_save(&self) -> HardState {
         let mut state = self.hard_state;
         if !self.config.keeps(Rule::SaveVote) {
@@ -33,7 +35,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         state
     }
 
-    /// Whether an answer of an older term counts all the same. It must not.
+    /// Returns whether a disabled rule lets a reply from an earlier term count.
     pub(crate) fn counts_late(&self, term: Term, body: &Body<C>) -> bool {
         let rule = match body {
             Body::RequestVoteReply { .. } => Rule::VotesOfThisTerm,
@@ -43,10 +45,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         term < self.hard_state.term && !self.config.keeps(rule)
     }
 
-    /// Removes what must stay, and keeps what must go, as far as rules are broken.
+    /// Simulates incorrect truncation before `entries` are stored: deletes matching entries or
+    /// keeps a conflicting tail, depending on which rules are disabled.
     pub(crate) fn break_rules_of_storing(&mut self, previous: Index, entries: &mut Vec<Entry<C>>) {
         let (base, last) = (self.log.base().index, self.log.last().index);
-        // What a snapshot covers is out of reach for any of this.
+        // Compacted entries cannot be affected.
         entries.retain(|entry| entry.index > base);
         let end = entries.last().map_or(previous, |entry| entry.index);
         let rest = previous.max(base).next();
@@ -58,14 +61,14 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Whether entries are taken after this one, whatever its term is here.
+    /// Returns whether a disabled rule skips the term comparison for `previous`.
     pub(crate) fn trusts_blindly(&self, previous: Position) -> bool {
         let counts_from_0 = previous.index == Index(1) && !self.config.keeps(Rule::MatchFirst);
         counts_from_0 || !self.config.keeps(Rule::MatchPrevious)
     }
 
-    /// Takes a question about what a snapshot covers for a conflict, if that rule
-    /// is broken, and forgets all that comes after it.
+    /// If `Rule::SnapshotMatches` is disabled, treats a compacted `previous` entry as a conflict
+    /// and deletes the remaining log.
     pub(crate) fn distrust_snapshot(&mut self, previous: Position) {
         let (base, last) = (self.log.base().index, self.log.last().index);
         let trusts = self.config.keeps(Rule::SnapshotMatches) || previous.index >= base;
@@ -75,12 +78,14 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 }
 
-/// What a machine may ask for that lacks a rule.
+/// Unsafe operations for applications that simulate a disabled rule.
 #[cfg(feature = "ablation")]
 impl<C: Command, O: Observer> Server<C, O> {
-    /// A leader takes its own entries back, from this one on, as if it had never sent
-    /// them. Says whether it has such, and whether none of them is committed. Only with the
-    /// feature `ablation`.
+    /// Deletes the leader's entries from `first` onwards, as if they had never been sent. This
+    /// violates Raft's Leader Append-Only property.
+    ///
+    /// Returns `false` and does nothing unless this server is the leader and `first` is an
+    /// uncommitted entry from its current term. Requires the `ablation` feature.
     pub fn take_back(&mut self, first: Index) -> bool {
         let last = self.log.last().index;
         let RoleState::Leader(leader) = &mut self.role else {
@@ -100,7 +105,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 }
 
-/// Whether a candidate wins that has no majority, as rules are broken.
+/// Returns whether a disabled rule lets a candidate win with `votes` even if they are not a quorum.
 pub(crate) fn wins_without_majority(
     config: &Config,
     configuration: &Configuration,

@@ -1,4 +1,9 @@
-//! The follower's side of log replication: §5.3 of the paper.
+//! The follower's side of log replication (§5.3), and validation of incoming messages.
+//!
+//! A follower accepts entries only if its log contains the entry that precedes them. By induction,
+//! its log then matches the leader's up to the last entry in the request. The follower acknowledges
+//! and commits only up to that point, because any later entries may be left over from another
+//! leader.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -11,7 +16,7 @@ use crate::server::Server;
 use crate::types::{Index, Position, Round, ServerId, Term};
 
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Refuses what no correct sender says, before anything changes.
+    /// Rejects messages that no correct server could have sent. Runs before any state changes.
     pub(crate) fn check_message(&self, message: &Message<C>) -> Result<(), ReceiveError> {
         let (from, term) = (message.from, message.term);
         let leads = message.body.is_from_leader();
@@ -77,13 +82,14 @@ impl<C: Command, O: Observer> Server<C, O> {
             }
             before = entry.position();
         }
-        // Only entries up to the commitIndex can conflict with committed ones.
+        // Entries after the commit index cannot conflict with committed entries.
         if previous.index >= self.commit || term < self.hard_state.term {
             return Ok(());
         }
         let conflict = entries.iter().find(|e| !self.log.contains(e.position()));
         match conflict.filter(|first| first.index <= self.commit) {
-            // Without all rules, committed entries are not safe, and nobody sees to it.
+            // If a rule has been disabled, allow committed entries to be overwritten unless they
+            // are already compacted.
             Some(first)
                 if self.log.contains(previous)
                     && (self.config.is_raft() || first.index <= self.log.base().index) =>
@@ -106,14 +112,15 @@ impl<C: Command, O: Observer> Server<C, O> {
         if term == self.hard_state.term {
             self.heard_from_leader(leader);
         } else {
-            // The answer is of this server's term, and rounds are counted anew in each:
-            // to the same leader, elected again, an old round could be one to come.
+            // Do not echo a round from an earlier term. The reply carries our current term and
+            // rounds restart in each term, so a re-elected leader could mistake it for an
+            // acknowledgement of a newer round.
             round = Round(0);
         }
         self.distrust_snapshot(previous);
         if let Some(reason) = self.append_refusal(term, previous) {
             self.note(Note::AppendRefused { leader, reason });
-            // No entry above this place can be shared with the leader.
+            // No entry after the hint can match the leader's log.
             let hint = self.log.last_at_most(previous.index, previous.term);
             let probed = previous.index;
             let body = Body::AppendEntriesRejected {
@@ -125,7 +132,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         let verified = entries.last().map_or(previous.index, |entry| entry.index);
         self.store(previous.index, entries);
-        // §5.3: only what this message verified may be committed by it.
+        // §5.3: commit only entries that this request has verified.
         let commit = if self.config.keeps(Rule::CommitVerified) {
             leader_commit.min(verified)
         } else {
@@ -140,7 +147,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             });
             self.configuration_settled();
         }
-        // The acknowledgement promises durability, so it waits for it.
+        // The acknowledgement promises that the entries are durable, so hold it until they are.
         let early = !self.config.keeps(Rule::AckAfterWrite);
         let after = if early || verified <= self.durability.stable() {
             self.durability.hard_state_barrier()
@@ -178,7 +185,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Figure 2, AppendEntries, receiver, steps 1 and 2: `None` lets it in.
+    /// Returns the reason to reject an AppendEntries, if any (Figure 2, receiver steps 1 and 2).
     fn append_refusal(&self, term: Term, previous: Position) -> Option<AppendRefusal> {
         if term < self.hard_state.term && self.config.keeps(Rule::RefuseOldTerms) {
             return Some(AppendRefusal::StaleTerm {
@@ -186,7 +193,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             });
         }
         match self.log.term_at(previous.index) {
-            // A snapshot covers it, so it is committed, and every leader has it.
+            // A compacted entry is committed, so it matches every leader's log.
             None if previous.index < self.log.base().index => None,
             Some(follower) if follower == previous.term || self.trusts_blindly(previous) => None,
             Some(follower) => Some(AppendRefusal::TermMismatch {
@@ -200,9 +207,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Figure 2, AppendEntries, receiver, steps 3 and 4. Entries that are there
-    /// already are left alone: a repeated or late message must not remove what
-    /// came after it.
+    /// Truncates conflicting entries and appends new ones (Figure 2, receiver steps 3 and 4).
+    ///
+    /// Matching entries are left in place, so that a duplicated or delayed request cannot delete
+    /// entries that arrived after it.
     fn store(&mut self, previous: Index, mut entries: Vec<Entry<C>>) {
         if !self.config.is_raft() {
             self.break_rules_of_storing(previous, &mut entries);
@@ -247,7 +255,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.log.truncate_from(first);
         self.durability.log_removed(first);
         self.note(Note::EntriesRemoved { first, last });
-        // Dissertation 4.1: the configuration before counts again.
+        // Dissertation 4.1: fall back to the previous configuration if the latest was truncated.
         if self.configurations.truncate_from(first) {
             let index = self.configurations.latest().0;
             self.note(Note::ConfigurationFellBack { index });

@@ -1,4 +1,4 @@
-//! What the application gets: committed entries and snapshots, as far as it wants them.
+//! Delivery of committed entries and snapshots to the state machine, with optional backpressure.
 
 use alloc::sync::Arc;
 
@@ -10,23 +10,28 @@ use crate::server::Server;
 use crate::types::Index;
 
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Hands out entries and snapshots up to here, and no further, until this is called
-    /// again. Without a call, everything that is committed is handed out at once.
+    /// Limits [`Output::Apply`] and [`Output::Restore`] to indexes up to and including `limit`.
     ///
-    /// This is for an application that takes time: it asks for as much as it can do next.
-    /// Meanwhile the server votes, replicates and commits, and reads wait for what they
-    /// must see. The next [`Server::poll`] brings what may be handed out now.
+    /// By default there is no limit, and [`Server::poll`] returns entries as soon as they are
+    /// committed and durable. A slow state machine can set a limit for backpressure and raise it
+    /// when it is ready for more. The server keeps voting, replicating and committing in the
+    /// meantime, and reads wait for the entries that they depend on.
     pub fn apply_up_to(&mut self, limit: Index) {
         self.apply_limit = limit;
     }
 
-    /// Lets commands leave memory that are on the disk and applied, from `first` on. `replace`
-    /// puts something smaller in the place of each, such as where it stands in a file. The answer
-    /// is where to go on the next time.
+    /// Evicts commands from memory once they are both durable and applied.
     ///
-    /// From then on, only messages to followers that are behind bring such a command: whoever
-    /// sends one fetches what it says. So does whoever starts a server with them, when they are
-    /// applied. [`Command::size_bytes`] still has to tell the size of all that is sent.
+    /// Calls `replace` for each such command from index `first` onwards. The callback should
+    /// substitute a small placeholder, such as a file offset. Returns the index to pass as `first`
+    /// next time.
+    ///
+    /// Placeholders can later appear in messages to lagging followers, and you must load the real
+    /// commands before sending those messages. Likewise, if you restart a server with placeholders
+    /// in its log, load the commands when you apply them. [`Command::size_bytes`] must still return
+    /// the size of the real command.
+    ///
+    /// # Examples
     ///
     /// ```
     /// # use raftworks_core::*;
@@ -81,8 +86,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         index
     }
 
-    /// What the application gets next, whether it wants it already or not: an
-    /// [`Output::Restore`], or an [`Output::Apply`] with all entries that could be applied.
+    /// Peeks at the next [`Output::Restore`] or [`Output::Apply`], ignoring the limit set by
+    /// [`Server::apply_up_to`].
     pub fn next_to_apply(&self) -> Option<Output<C>> {
         if let Some(restoring) = &self.restoring {
             let durable = restoring.after <= self.durability.durable();
@@ -92,7 +97,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         (last >= first).then(|| Output::Apply { first, last })
     }
 
-    /// The same, as far as the application wants it: it has that now.
+    /// Returns the next snapshot or entries within the apply limit and advances the applied index.
     #[inline]
     pub(crate) fn hand_out(&mut self) -> Option<Output<C>> {
         if self.restoring.is_some() {
@@ -120,7 +125,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         Some(Output::Restore(snapshot))
     }
 
-    /// The last entry that could be applied.
+    /// Returns the highest index that may be applied: the last entry that is both committed and
+    /// locally durable.
     fn last_to_apply(&self) -> Index {
         if self.is_leader() && !self.config.keeps(Rule::ApplyCommitted) {
             self.log.last().index

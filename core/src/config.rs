@@ -1,4 +1,4 @@
-//! The settings of one server: its timing, its options and its limits.
+//! Per-server settings: timeouts, protocol extensions and resource limits.
 
 use core::fmt;
 
@@ -8,11 +8,15 @@ use crate::role::RoleState;
 use crate::server::Server;
 use crate::types::ServerId;
 
-/// Timing, options and limits of one server. Times are in microseconds.
+/// Timeouts, protocol extensions and resource limits for one server.
 ///
-/// The defaults are those of [`Config::new`]; [`Config::recommended`] differs where it is
-/// said. More settings may come with any version: begin with one of these two, and change
-/// what should be different.
+/// Durations are in microseconds. For the cluster's membership, see
+/// [`Configuration`](crate::Configuration).
+///
+/// Any release may add fields, so start from [`Config::new`] or [`Config::recommended`] and
+/// override what you need. The documented defaults are those of [`Config::new`].
+///
+/// # Examples
 ///
 /// ```
 /// use raftworks_core::{Config, ServerId};
@@ -24,190 +28,193 @@ use crate::types::ServerId;
 /// assert!(config.check().is_ok());
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-// Each of these options is on or off, whatever the others are.
+// The flags are independent options, not an encoded state.
 #[allow(clippy::struct_excessive_bools)]
 pub struct Config {
-    /// This server.
+    /// This server's ID.
     pub id: ServerId,
-    /// The shortest election timeout (§5.2). The paper suggests 150 ms, and at
-    /// the least ten times the time of a round trip and a disk write. Where it is too
-    /// short, one election follows another and nobody wins: a disk that takes 200 ms for
-    /// a write needs a second or more.
+    /// Minimum election timeout (§5.2).
+    ///
+    /// The paper suggests 150 ms. Allow at least ten times the duration of a round trip and a disk
+    /// write, or elections may keep timing out without a winner. For example, a disk that takes 200
+    /// ms per write needs a timeout of a second or more.
     ///
     /// Default: 150 ms.
     pub election_timeout_min_us: u64,
-    /// The longest election timeout. Each timeout is drawn anew, uniformly
-    /// between the two, both included.
+    /// Maximum election timeout. Each timeout is sampled uniformly between the minimum and the
+    /// maximum, inclusive.
     ///
     /// Default: 300 ms.
     pub election_timeout_max_us: u64,
-    /// How often a leader without news sends an empty AppendEntries (§5.2).
+    /// Interval between the leader's heartbeats (§5.2).
     ///
     /// Default: 50 ms.
     pub heartbeat_interval_us: u64,
-    /// How long a candidate waits before its next election.
+    /// Strategy for choosing a candidate's election timeout.
     ///
     /// Default: [`Backoff::Redraw`].
     pub backoff: Backoff,
-    /// Ask whether an election could be won before starting one (dissertation
-    /// 9.6): a server that was cut off does not disturb the others.
+    /// Enables PreVote (dissertation 9.6): a server checks that it could win before it increments
+    /// its term, so it does not disrupt the cluster when it rejoins after a partition.
     ///
-    /// Default: off, recommended on.
+    /// Default: off. On in [`Config::recommended`].
     pub pre_vote: bool,
-    /// A leader that hears from no quorum for the longest election timeout steps
-    /// down (dissertation 6.2), so that its clients look elsewhere.
+    /// Enables CheckQuorum (dissertation 6.2): a leader steps down if it has not heard from a
+    /// quorum within the maximum election timeout, so that its clients retry elsewhere.
     ///
-    /// Default: off, recommended on.
+    /// Default: off. On in [`Config::recommended`].
     pub check_quorum: bool,
-    /// A leader steps down when one of its writes has been under way for the longest
-    /// election timeout. Its disk may hang without an error: then it goes on sending
-    /// heartbeats, so that nobody else leads, and can apply and answer nothing.
+    /// Makes a leader step down if a disk write has been pending for the maximum election timeout.
     ///
-    /// Where a write fails or the disk is full, the caller knows that sooner: it stops the
-    /// server, or [hands leadership on](Server::transfer_leadership). Leave this off where all
-    /// servers write to one disk, since the next leader would be no better.
+    /// A leader whose disk hangs cannot apply entries or respond to clients, but its heartbeats
+    /// still prevent an election. If a write fails outright or the disk is full, do not wait for
+    /// this check: stop the server or [transfer leadership](Server::transfer_leadership).
+    ///
+    /// Leave this off if all servers share one disk, because the next leader would stall too.
     ///
     /// Default: off.
     pub check_disk: bool,
-    /// Ignore requests for votes while a leader is alive (dissertation 4.2.3):
-    /// a server that was removed does not disturb the others.
+    /// Enables leader stickiness (dissertation 4.2.3): a server refuses vote requests while it is
+    /// in contact with a leader, so removed servers cannot disrupt the cluster.
     ///
-    /// Default: off, recommended on.
+    /// Default: off. On in [`Config::recommended`].
     pub leader_stickiness: bool,
-    /// Start elections. A server that does not stores and votes, and never leads: for a
-    /// machine that is far away, or has other work to do. One that leads already goes on.
+    /// Whether this server may start elections.
     ///
-    /// It votes for nobody whose log is behind its own, so **a leader is certain only while a
-    /// quorum of voters with this on is running**. Where a server should lead rather than
-    /// nobody, give it a long election timeout instead.
+    /// Turn this off for a remote or busy machine that should store entries and vote but not lead.
+    /// Turning it off does not depose a current leader.
+    ///
+    /// Such a server still refuses candidates whose logs are behind its own, so **electing a leader
+    /// is guaranteed only while a quorum of campaigning voters is running**. If the server should
+    /// lead as a last resort, give it a long election timeout instead.
     ///
     /// Default: on.
     pub campaigns: bool,
-    /// A server refuses its vote to a candidate of lower priority whose log is
-    /// no longer than its own, so that higher priorities tend to lead.
+    /// Election priority. A server refuses a lower-priority candidate whose log is no more up to
+    /// date than its own, so higher-priority servers tend to become leader.
     ///
     /// Default: 0.
     pub priority: u64,
-    /// Permit [`ReadKind::Lease`](crate::ReadKind::Lease), which trusts clocks.
-    /// Set it on all servers alike, together with `leader_stickiness`, and with the same
-    /// shortest election timeout everywhere.
+    /// Enables [`ReadKind::Lease`](crate::ReadKind::Lease), which assumes bounded clock drift.
+    ///
+    /// Requires `leader_stickiness`. This setting and the minimum election timeout must be the same
+    /// on all servers.
     ///
     /// Default: off.
     pub lease_reads: bool,
-    /// The most by which the clock of one server runs faster than that of another,
-    /// in parts per million, for as long as an election timeout. Leases are
-    /// shorter by this much (dissertation 6.4.1).
+    /// Upper bound on the relative drift of any two servers' clocks over one election timeout, in
+    /// parts per million. Leases are shortened by this proportion (dissertation 6.4.1).
     ///
-    /// Default: 10,000, which is one percent.
+    /// Default: 10,000 (1%).
     pub max_clock_drift_ppm: u64,
-    /// Refuse a new voter that is not a learner which has caught up
-    /// (dissertation 4.2.1): it could stall all commits.
+    /// Requires a server to catch up as a learner before it becomes a voter (dissertation 4.2.1). A
+    /// new voter that is far behind could stall commits.
     ///
     /// Default: on.
     pub require_catch_up: bool,
-    /// The most entries in one AppendEntries.
+    /// Maximum number of entries in one AppendEntries.
     ///
     /// Default: 64.
     pub max_entries_per_message: u64,
-    /// The most bytes of commands in one AppendEntries; a single entry may
-    /// exceed it, since it must travel somehow.
+    /// Maximum total size of the commands in one AppendEntries. An entry that exceeds this limit is
+    /// sent on its own.
     ///
     /// Default: 1 MiB.
     pub max_bytes_per_message: u64,
-    /// The most AppendEntries with entries that one follower may leave
-    /// unanswered before the leader waits for it.
+    /// Maximum number of unacknowledged AppendEntries per follower, excluding heartbeats.
     ///
     /// Default: 64.
     pub max_messages_in_flight: u32,
-    /// The most bytes of commands that one follower may leave unanswered before
-    /// the leader waits for it; one message may exceed it.
+    /// Maximum total size of unacknowledged commands per follower. The last message sent may
+    /// overshoot this limit.
     ///
     /// Default: 16 MiB.
     pub max_bytes_in_flight: u64,
-    /// The largest command that is accepted, in bytes.
+    /// Maximum size of a proposed command.
     ///
     /// Default: 1 MiB.
     pub max_command_bytes: u64,
-    /// The most entries that a leader holds uncommitted before it refuses
-    /// proposals.
+    /// Maximum number of uncommitted entries. The leader refuses proposals at this limit.
     ///
     /// Default: 65,536.
     pub max_uncommitted_entries: u64,
-    /// The most bytes of commands that a leader holds uncommitted before it
-    /// refuses proposals.
+    /// Maximum total size of uncommitted commands. The leader refuses proposals that would exceed
+    /// this limit, unless no uncommitted bytes are pending.
     ///
     /// Default: 64 MiB.
     pub max_uncommitted_bytes: u64,
-    /// The most entries that a leader keeps in its log before it refuses
-    /// proposals: take a snapshot.
+    /// Maximum number of entries in the log. At this limit, the leader refuses proposals until a
+    /// snapshot compacts the log.
     ///
     /// Default: 16,777,216.
     pub max_log_entries: u64,
-    /// The most reads that wait at one time.
+    /// Maximum number of pending reads.
     ///
     /// Default: 4,096.
     pub max_pending_reads: u64,
-    /// How long a read may wait before it is refused.
+    /// Time after which a pending read is refused.
     ///
     /// Default: 1 s.
     pub read_timeout_us: u64,
-    /// How many entries stay in the log behind a snapshot, for followers that
-    /// are only a little late.
+    /// Number of entries covered by a snapshot to keep in the log, so that slightly lagging
+    /// followers can catch up without the snapshot.
     ///
     /// Default: 0.
     pub trailing_entries: u64,
-    /// The most bytes of a snapshot in one message.
+    /// Maximum size of the snapshot chunk in one InstallSnapshot.
     ///
     /// Default: 64 KiB.
     pub snapshot_chunk_bytes: u64,
-    /// The most parts of a snapshot that one follower may leave unanswered before the
-    /// leader waits for it. The follower keeps as many in memory that came too early.
+    /// Maximum number of unacknowledged snapshot chunks per follower. A follower also buffers up to
+    /// this many out-of-order chunks in memory.
     ///
-    /// Default: 16, which is 1 MiB.
+    /// Default: 16 (1 MiB with the default chunk size).
     pub max_snapshot_parts_in_flight: u32,
-    /// The most followers that receive a snapshot at one time. Others wait, and the one that
-    /// has waited longest is next.
+    /// Maximum number of concurrent snapshot transfers. Further followers wait in first-in,
+    /// first-out order.
     ///
     /// Default: 2.
     pub max_snapshots_in_flight: u32,
-    /// The largest snapshot that is accepted, in bytes.
+    /// Maximum size of a snapshot that this server accepts from a leader.
     ///
     /// Default: 1 GiB.
     pub max_snapshot_bytes: u64,
-    /// The rules of Raft that this server does not follow. Only with the feature `ablation`.
+    /// Raft rules that are disabled on this server. Requires the `ablation` feature.
     #[cfg(feature = "ablation")]
     pub broken: crate::rule::Rules,
 }
 
-/// How long a candidate waits before its next election. What it is good for was
-/// measured by Howard, Schwarzkopf, Madhavapeddy and Crowcroft ("Raft Refloated", 2015).
+/// Strategy for choosing a candidate's election timeout, which determines how soon it retries.
+///
+/// Howard, Schwarzkopf, Madhavapeddy and Crowcroft evaluate these strategies in "Raft Refloated"
+/// (2015).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum Backoff {
-    /// It draws a new election timeout from the range of all servers (§5.2).
+    /// Samples a new timeout from the same range that followers use (§5.2).
     #[default]
     Redraw,
-    /// Candidates have a range of their own, usually a shorter one.
+    /// Samples from a separate range for candidates, usually a shorter one.
     CandidateRange {
-        /// The shortest timeout.
+        /// Minimum timeout, in microseconds.
         min_us: u64,
-        /// The longest timeout.
+        /// Maximum timeout, in microseconds.
         max_us: u64,
     },
-    /// The timeout doubles after each election that at least half of the voters
-    /// refused.
+    /// Doubles the timeout after each election in which at least half of the voters refused the
+    /// candidate.
     Exponential,
-    /// A range of their own, which doubles.
+    /// Combines a separate range for candidates with exponential backoff.
     Both {
-        /// The shortest timeout.
+        /// Minimum timeout before doubling, in microseconds.
         min_us: u64,
-        /// The longest timeout.
+        /// Maximum timeout before doubling, in microseconds.
         max_us: u64,
     },
 }
 
 impl Backoff {
-    /// The range that candidates draw from, if they have one of their own.
+    /// Returns the candidates' separate timeout range in microseconds, if there is one.
     pub(crate) fn range(self) -> Option<(u64, u64)> {
         match self {
             Backoff::CandidateRange { min_us, max_us } | Backoff::Both { min_us, max_us } => {
@@ -217,16 +224,18 @@ impl Backoff {
         }
     }
 
-    /// Whether refusals double it.
+    /// Returns whether lost elections double the timeout.
     pub(crate) fn doubles(self) -> bool {
         matches!(self, Backoff::Exponential | Backoff::Both { .. })
     }
 }
 
 impl Config {
-    /// The paper's timing (150 to 300 ms, heartbeats every 50 ms), limits that
-    /// suit small commands, and plain Raft: every option is off but the refusal of
-    /// voters that have not caught up.
+    /// Returns settings for basic Raft, with the paper's timing and limits that suit small
+    /// commands.
+    ///
+    /// Election timeouts range from 150 to 300 ms and heartbeats are sent every 50 ms. All
+    /// extensions are off except [`require_catch_up`](Config::require_catch_up).
     pub fn new(id: ServerId) -> Config {
         Config {
             id,
@@ -263,9 +272,10 @@ impl Config {
         }
     }
 
-    /// What a cluster in production wants: [`Config::new`] with PreVote,
-    /// CheckQuorum and leader stickiness. Turn [`check_disk`](Config::check_disk) on, too,
-    /// where each server has a disk of its own.
+    /// Returns settings for production use: [`Config::new`] plus PreVote, CheckQuorum and leader
+    /// stickiness.
+    ///
+    /// Also enable [`check_disk`](Config::check_disk) if each server has its own disk.
     pub fn recommended(id: ServerId) -> Config {
         Config {
             pre_vote: true,
@@ -275,8 +285,12 @@ impl Config {
         }
     }
 
-    /// Refuses settings with which no leader could last, or that promise what
-    /// they cannot keep.
+    /// Validates the settings.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the settings would prevent progress, such as a zero limit or a heartbeat
+    /// slower than the election timeout, or would make leases unsafe.
     pub fn check(&self) -> Result<(), ConfigError> {
         if self.id.0 == 0 {
             return Err(ConfigError::IdIsZero);
@@ -316,8 +330,10 @@ impl Config {
         ]
     }
 
-    /// How long after the start of a round that a quorum answered no other
-    /// leader can be elected, by this server's clock.
+    /// Returns the lease duration: the minimum election timeout, reduced to allow for clock drift.
+    ///
+    /// The lease runs on this server's clock from the start of the last round that a quorum
+    /// acknowledged.
     pub(crate) fn lease_us(&self) -> u64 {
         let million = 1_000_000_u128;
         let drift = million.saturating_add(u128::from(self.max_clock_drift_ppm));
@@ -327,10 +343,15 @@ impl Config {
 }
 
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Other settings from now on. A timeout that is running stays as it was drawn.
+    /// Replaces this server's settings. A running timer keeps its current deadline.
     ///
-    /// Leases rest on what all servers have in common: switch them off while the
-    /// shortest election timeout changes, unless it changes everywhere at once.
+    /// Leases assume that all servers have the same minimum election timeout. Disable lease reads
+    /// while you change that timeout, unless you change it everywhere at once.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error and keeps the old settings if `config` fails [`Config::check`] or has a
+    /// different server ID.
     pub fn reconfigure(&mut self, config: Config) -> Result<(), ConfigError> {
         config.check()?;
         if config.id != self.config.id {
@@ -342,8 +363,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             0
         };
         if config.lease_reads && config.lease_us() > had {
-            // Who answered before was bound for less time, and a lease that ran out
-            // must not come back: only the answers to later questions count.
+            // Earlier acknowledgements promised a shorter lease, and an expired lease must not be
+            // revived. Count only rounds that start from now on.
             if let RoleState::Leader(leader) = &mut self.role {
                 leader.confirmed.1 = None;
                 leader.round_starts.clear();
@@ -358,23 +379,24 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 }
 
-/// Why a [`Config`] was refused.
+/// An error caused by an invalid [`Config`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum ConfigError {
-    /// Server ids start at 1.
+    /// The server ID is zero. IDs start at 1.
     IdIsZero,
-    /// A shortest timeout is longer than the longest.
+    /// A minimum timeout is greater than the corresponding maximum.
     TimeoutsReversed,
-    /// A heartbeat interval of zero would never let time pass.
+    /// The heartbeat interval is zero.
     HeartbeatIsZero,
-    /// Followers would time out between two heartbeats, or candidates at once.
+    /// The heartbeat interval is not shorter than the minimum election timeout, or the candidates'
+    /// minimum timeout is zero.
     HeartbeatTooSlow,
-    /// A lease holds only if voters ignore candidates while a leader is alive.
+    /// Lease reads are enabled without leader stickiness, which leases depend on.
     LeaseWithoutStickiness,
-    /// A limit of zero would stop everything.
+    /// A limit that must be positive is zero.
     LimitIsZero,
-    /// A server keeps its name for ever.
+    /// [`Server::reconfigure`] was called with a different server ID.
     IdChanges,
 }
 

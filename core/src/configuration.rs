@@ -1,4 +1,8 @@
-//! Who takes part in a cluster, and which sets of servers may decide for it.
+//! Cluster membership and quorum arithmetic.
+//!
+//! [`Members`] is one set of voters and learners with its quorum sizes. A [`Configuration`]
+//! normally holds one such set. During joint consensus it holds two, and every decision needs a
+//! quorum of each.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -6,8 +10,24 @@ use alloc::vec::Vec;
 use crate::refusal::ConfigurationError;
 use crate::types::{Index, ServerId};
 
-/// The servers of a cluster and what each of them is. Ids are kept in ascending
-/// order; nobody is two things at a time.
+/// A set of voters, learners and witnesses, with its quorum sizes.
+///
+/// IDs are kept in ascending order. No server is both a voter and a learner, and every witness is a
+/// voter.
+///
+/// # Examples
+///
+/// ```
+/// use raftworks_core::{Members, ServerId};
+///
+/// let voters = [1, 2, 3].map(ServerId).to_vec();
+/// let members = Members::new(voters)?.with_learners(vec![ServerId(4)])?;
+///
+/// // The learner is a member, but does not count toward quorums.
+/// assert!(members.contains(ServerId(4)));
+/// assert_eq!(members.quorums().commit, 2);
+/// # Ok::<(), Box<dyn core::error::Error>>(())
+/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(try_from = "crate::serial::UncheckedMembers"))]
@@ -20,18 +40,18 @@ pub struct Members {
     locked_out: Vec<ServerId>,
 }
 
-/// How many voters it takes to elect a leader and to commit an entry.
+/// Election and commit quorum sizes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Quorums {
-    /// To elect a leader.
+    /// Number of votes needed to elect a leader.
     pub election: usize,
-    /// To commit an entry, and to confirm that a leader still leads.
+    /// Number of voters needed to commit an entry or to confirm leadership.
     pub commit: usize,
 }
 
 impl Quorums {
-    /// Majorities for both, as in the paper.
+    /// Returns majority quorums for the given number of voters, as in the paper.
     pub fn majority(voters: usize) -> Quorums {
         let majority = (voters / 2).saturating_add(1);
         Quorums {
@@ -42,7 +62,11 @@ impl Quorums {
 }
 
 impl Members {
-    /// These voters, in any order, with majorities.
+    /// Creates a set of voters with majority quorums. The IDs can be in any order.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if `voters` is empty or contains a zero or duplicate ID.
     pub fn new(voters: Vec<ServerId>) -> Result<Members, ConfigurationError> {
         let voters = ascending(voters)?;
         if voters.is_empty() {
@@ -58,7 +82,11 @@ impl Members {
         })
     }
 
-    /// These servers receive the log but have no vote (dissertation 4.2.1).
+    /// Sets the learners, which receive the log but do not vote (dissertation 4.2.1).
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if an ID is zero, is duplicated or belongs to a voter.
     pub fn with_learners(mut self, learners: Vec<ServerId>) -> Result<Members, ConfigurationError> {
         self.learners = ascending(learners)?;
         if self.learners.iter().any(|id| self.voters.contains(id)) {
@@ -67,8 +95,15 @@ impl Members {
         Ok(self)
     }
 
-    /// These voters keep no commands, only which entries there are: they vote
-    /// and count, but never lead (dissertation 11.7.2).
+    /// Marks some of the voters as witnesses (dissertation 11.7.2).
+    ///
+    /// A witness stores entries without their commands. It votes and counts toward quorums, but
+    /// never becomes leader.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if an ID is duplicated or is not a voter, or if every voter would be a
+    /// witness.
     pub fn with_witnesses(
         mut self,
         witnesses: Vec<ServerId>,
@@ -83,9 +118,15 @@ impl Members {
         Ok(self)
     }
 
-    /// Quorums of other sizes than a majority (Howard, Malkhi and Spiegelman,
-    /// "Flexible Paxos", 2016). In Raft, elections must meet each other, too: a
-    /// term has one leader.
+    /// Sets custom quorum sizes (Howard, Malkhi and Spiegelman, "Flexible Paxos", 2016).
+    ///
+    /// Every election quorum must intersect every commit quorum. Unlike in Paxos, election quorums
+    /// must also intersect each other, so that each term has at most one leader.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if a size is zero or exceeds the number of voters, or if those quorums
+    /// could be disjoint.
     pub fn with_quorums(mut self, quorums: Quorums) -> Result<Members, ConfigurationError> {
         let sizes = 1..=self.voters.len();
         if !sizes.contains(&quorums.election) || !sizes.contains(&quorums.commit) {
@@ -98,8 +139,9 @@ impl Members {
         }
     }
 
-    /// A word of the caller's own with this server, mostly where to reach it. All servers
-    /// learn it with the configuration; to Raft it means nothing.
+    /// Attaches an application-defined string to a server, usually its network address.
+    ///
+    /// The string is replicated with the configuration. Raft does not interpret it.
     #[must_use]
     pub fn with_address(mut self, id: ServerId, address: Arc<str>) -> Members {
         self.addresses.retain(|(other, _)| *other != id);
@@ -108,15 +150,20 @@ impl Members {
         self
     }
 
-    /// The word of the caller's own with this server, if it has one.
+    /// Returns the address attached to a server, if any.
     pub fn address(&self, id: ServerId) -> Option<&Arc<str>> {
         let mut addresses = self.addresses.iter();
         addresses.find_map(|(other, address)| (*other == id).then_some(address))
     }
 
-    /// Nobody listens to these servers, and they never take part again: see
-    /// [`Saved::force_members`](crate::Saved::force_members). Callers say so when they read
-    /// entries that they wrote in a format of their own.
+    /// Sets the locked-out servers, whose messages are rejected and which can never rejoin.
+    ///
+    /// Servers are normally locked out by [`Saved::force_members`](crate::Saved::force_members).
+    /// Use this method to decode members from your own storage format.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if any of the servers is a member.
     pub fn with_locked_out(
         mut self,
         mut servers: Vec<ServerId>,
@@ -135,13 +182,13 @@ impl Members {
         }
     }
 
-    /// Former members to whom nobody listens, in ascending order.
+    /// Returns the former members that are locked out, in ascending order.
     pub fn locked_out(&self) -> &[ServerId] {
         &self.locked_out
     }
 
-    /// These members after those: the addresses stay, but for those of servers that go, and
-    /// who was locked out stays so.
+    /// Carries over the locked-out servers from `before`, and the addresses of all servers that are
+    /// not being removed.
     pub(crate) fn after(mut self, before: &Members) -> Result<Members, ConfigurationError> {
         self.locked_out.clone_from(&before.locked_out);
         for (id, address) in &before.addresses {
@@ -153,34 +200,35 @@ impl Members {
         self.check_locked_out()
     }
 
-    /// The voters, witnesses included, in ascending order.
+    /// Returns the voters, including witnesses, in ascending order.
     pub fn voters(&self) -> &[ServerId] {
         &self.voters
     }
 
-    /// Those who receive the log without a vote.
+    /// Returns the learners, in ascending order.
     pub fn learners(&self) -> &[ServerId] {
         &self.learners
     }
 
-    /// The voters that keep no commands.
+    /// Returns the witnesses, in ascending order.
     pub fn witnesses(&self) -> &[ServerId] {
         &self.witnesses
     }
 
-    /// How many voters decide.
+    /// Returns the quorum sizes.
     pub fn quorums(&self) -> Quorums {
         self.quorums
     }
 
-    /// Whether this server is one of them, in whatever part.
+    /// Returns whether the server is a voter or a learner.
     pub fn contains(&self, id: ServerId) -> bool {
         self.voters.contains(&id) || self.learners.contains(&id)
     }
 
-    /// Two quorums, one of these members and one of the others, that share no server
-    /// although they must: both elect a leader, or one elects and one commits.
-    /// `None` means that it is safe to go from one to the other in one step.
+    /// Searches for a quorum of `self` and a quorum of `other` that must intersect but do not.
+    ///
+    /// An election quorum must intersect both the election and the commit quorums of the other set.
+    /// `None` means that it is safe to switch between the two sets without joint consensus.
     pub fn disjoint_from(&self, other: &Members) -> Option<DisjointQuorums> {
         let (ours, theirs) = (self.quorums, other.quorums);
         let pairs = [
@@ -201,9 +249,9 @@ impl Members {
     fn reached(&self, value: &impl Fn(ServerId) -> u64) -> u64 {
         if let (&[a, b, c], 2) = (&self.voters[..], self.quorums.commit) {
             let (a, b) = (value(a), value(b));
-            return value(c).max(a.min(b)).min(a.max(b)); // The middle one.
+            return value(c).max(a.min(b)).min(a.max(b)); // Median of three.
         }
-        // The highest values so far, as many as a quorum has voters.
+        // Keep the top values in descending order, one for each voter in a quorum.
         let mut highest = [0_u64; FEW];
         if let Some(highest) = highest.get_mut(..self.quorums.commit) {
             for &id in &self.voters {
@@ -216,7 +264,7 @@ impl Members {
             }
             return highest.last().copied().unwrap_or(0);
         }
-        // In a large cluster, count for each voter's value who reached it.
+        // Quadratic fallback for large quorums: count the voters that have reached each value.
         let values = self.voters.iter().map(|&id| value(id));
         values
             .filter(|&v| self.count(&|id| value(id) >= v) >= self.quorums.commit)
@@ -225,21 +273,21 @@ impl Members {
     }
 }
 
-/// The most voters in a quorum that is found without counting.
+/// Largest quorum size that `Members::quorum_value` handles with a stack buffer.
 const FEW: usize = 8;
 
-/// Two quorums that share no server.
+/// Two quorums that have no server in common.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DisjointQuorums(pub Vec<ServerId>, pub Vec<ServerId>);
 
-/// `a` servers of `first` and `b` of `second`, all different, if there are such.
+/// Picks disjoint subsets of size `a` from `first` and size `b` from `second`, if possible.
 fn disjoint(
     first: &[ServerId],
     a: usize,
     second: &[ServerId],
     b: usize,
 ) -> Option<DisjointQuorums> {
-    // Each takes first whom the other cannot take; the rest must suffice for both.
+    // Each side first takes the servers that only it has, then fills up from the shared ones.
     let (common, only_first): (Vec<_>, Vec<_>) = first.iter().partition(|id| second.contains(id));
     let only_second = second.iter().copied().filter(|id| !first.contains(id));
     let left: Vec<ServerId> = only_first.into_iter().chain(common).take(a).collect();
@@ -265,8 +313,25 @@ fn ascending(ids: Vec<ServerId>) -> Result<Vec<ServerId>, ConfigurationError> {
     Ok(sorted)
 }
 
-/// Who decides at a point of the log (dissertation, chapter 4): the members,
-/// and while one set of members replaces another, the outgoing ones too.
+/// The cluster membership in effect at some point in the log (dissertation, chapter 4).
+///
+/// A configuration normally has one set of [`Members`]. During joint consensus it also has the
+/// outgoing set, and decisions need a quorum of both.
+///
+/// # Examples
+///
+/// ```
+/// use raftworks_core::{Configuration, Leave, Members, ServerId};
+///
+/// let old = Members::new([1, 2, 3].map(ServerId).to_vec())?;
+/// let new = Members::new([3, 4, 5].map(ServerId).to_vec())?;
+/// let joint = Configuration::joint(old, new, Leave::Automatic);
+///
+/// // Servers 1 to 3 are a majority of all five, but not of the new members.
+/// assert!(!joint.is_quorum(|id| id.0 <= 3));
+/// assert!(joint.is_quorum(|id| id.0 <= 4));
+/// # Ok::<(), Box<dyn core::error::Error>>(())
+/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(
@@ -279,14 +344,15 @@ pub struct Configuration {
     leave: Leave,
 }
 
-/// How a joint configuration ends.
+/// Policy for leaving a joint configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Leave {
-    /// The leader ends it as soon as it is committed (dissertation 4.3).
+    /// The leader leaves the joint configuration as soon as it is committed (dissertation 4.3).
     #[default]
     Automatic,
-    /// Somebody asks for it: [`Change::Leave`](crate::Change::Leave).
+    /// The joint configuration stays until the application submits
+    /// [`Change::Leave`](crate::Change::Leave).
     OnRequest,
 }
 
@@ -301,16 +367,21 @@ impl From<Members> for Configuration {
 }
 
 impl Configuration {
-    /// A configuration of these voters, in any order, with majorities.
+    /// Creates a configuration of voters with majority quorums. The IDs can be in any order.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if `voters` is empty or contains a zero or duplicate ID.
     pub fn new(voters: Vec<ServerId>) -> Result<Configuration, ConfigurationError> {
         Members::new(voters).map(Configuration::from)
     }
 
-    /// What a server starts with that a cluster is about to add: it knows of
-    /// nobody, waits to be told and never campaigns.
+    /// Returns the empty configuration, for a server that is about to be added to an existing
+    /// cluster.
     ///
-    /// It has to answer before it has heard of any [address](Members::with_address): let
-    /// messages say where their sender is to be reached.
+    /// The server does not start elections until the leader has sent it a configuration in which it
+    /// votes. It must reply to the leader before it knows any [addresses](Members::with_address),
+    /// so your transport should include the sender's address with each message.
     pub fn joining() -> Configuration {
         Configuration {
             members: None,
@@ -319,10 +390,11 @@ impl Configuration {
         }
     }
 
-    /// From these members to those, with the agreement of both (§6). Servers
-    /// make these themselves when they are asked for
-    /// [`Change::Replace`](crate::Change::Replace); callers make them when they
-    /// read entries that they wrote in a format of their own.
+    /// Creates a joint configuration for the transition from `outgoing` to `members` (§6).
+    ///
+    /// A leader creates joint configurations itself for
+    /// [`Change::Replace`](crate::Change::Replace). Use this constructor to decode one from your
+    /// own storage format.
     pub fn joint(outgoing: Members, members: Members, leave: Leave) -> Configuration {
         Configuration {
             members: Some(members),
@@ -331,76 +403,75 @@ impl Configuration {
         }
     }
 
-    /// The members: while joint, the new ones. `None` while joining.
+    /// Returns the members (the incoming ones, if joint), or `None` for [`Configuration::joining`].
     pub fn members(&self) -> Option<&Members> {
         self.members.as_ref()
     }
 
-    /// While joint, the members that are being replaced.
+    /// Returns the members that are being replaced, if the configuration is joint.
     pub fn outgoing(&self) -> Option<&Members> {
         self.outgoing.as_ref()
     }
 
-    /// The word of the caller's own with this server, mostly
-    /// [where to reach it](Members::with_address).
+    /// Returns the [address](Members::with_address) attached to a server, if any.
     pub fn address(&self, id: ServerId) -> Option<&Arc<str>> {
         self.sets().find_map(|members| members.address(id))
     }
 
-    /// Whether two sets of members must agree.
+    /// Returns whether this is a joint configuration.
     pub fn is_joint(&self) -> bool {
         self.outgoing.is_some()
     }
 
-    /// How it ends, when it is joint.
+    /// Returns the policy for leaving this configuration, which matters only if it is joint.
     pub fn leave(&self) -> Leave {
         self.leave
     }
 
-    /// The voters of [`Configuration::members`], in ascending order.
+    /// Returns the voters of [`Configuration::members`], in ascending order.
     pub fn voters(&self) -> &[ServerId] {
         self.members.as_ref().map_or(&[], Members::voters)
     }
 
-    /// Whether this server votes, in either set.
+    /// Returns whether the server is a voter in either set of members.
     pub fn is_voter(&self, id: ServerId) -> bool {
         self.any(|members| members.voters.contains(&id))
     }
 
-    /// Whether this server keeps no commands.
+    /// Returns whether the server is a witness in either set of members.
     pub fn is_witness(&self, id: ServerId) -> bool {
         self.any(|members| members.witnesses.contains(&id))
     }
 
-    /// Whether anybody keeps no commands.
+    /// Returns whether either set of members has a witness.
     pub fn has_witnesses(&self) -> bool {
         self.any(|members| !members.witnesses.is_empty())
     }
 
-    /// Whether nobody listens to this server.
+    /// Returns whether the server is locked out.
     pub(crate) fn locks_out(&self, id: ServerId) -> bool {
         self.any(|members| members.locked_out.contains(&id))
     }
 
-    /// Former members to whom nobody listens.
+    /// Returns the former members that are locked out.
     pub fn locked_out(&self) -> impl Iterator<Item = ServerId> + '_ {
         let all = self.sets().flat_map(|members| &members.locked_out);
         all.copied()
     }
 
-    /// Whether this server receives the log.
+    /// Returns whether the server is a voter or a learner in either set of members.
     pub fn contains(&self, id: ServerId) -> bool {
         self.any(|members| members.contains(id))
     }
 
-    /// All who receive the log, in ascending order, each once.
+    /// Returns all voters and learners, sorted and without duplicates.
     pub fn all(&self) -> Vec<ServerId> {
         let mut all = Vec::new();
         self.add_all_to(&mut all);
         all
     }
 
-    /// Adds them to a list that is in ascending order, and stays so.
+    /// Merges all voters and learners into the sorted list `all`.
     pub(crate) fn add_all_to(&self, all: &mut Vec<ServerId>) {
         for members in self.sets() {
             for &id in members.voters.iter().chain(&members.learners) {
@@ -411,9 +482,11 @@ impl Configuration {
         }
     }
 
-    /// How many votes a candidate needs that has these, theirs included: the
-    /// size of the smallest election quorum with all of them. While joint, one
-    /// vote can count in both groups.
+    /// Returns the size of the smallest election quorum that includes every server for which `has`
+    /// returns `true`.
+    ///
+    /// This is the total number of votes that a candidate needs, given the votes that it already
+    /// has. In a joint configuration, one vote can count toward both sets.
     pub fn votes_needed(&self, has: impl Fn(ServerId) -> bool) -> usize {
         let lacks = |members: &Members| {
             let needed = members.quorums.election;
@@ -434,7 +507,7 @@ impl Configuration {
             .saturating_sub(twice)
     }
 
-    /// Whether those for whom `has` answers true can elect a leader.
+    /// Returns whether the servers for which `has` returns `true` form an election quorum.
     pub fn is_quorum(&self, has: impl Fn(ServerId) -> bool) -> bool {
         self.members.is_some()
             && self
@@ -442,19 +515,20 @@ impl Configuration {
                 .all(|members| members.count(&has) >= members.quorums.election)
     }
 
-    /// The highest index that a commit quorum has reached, given how far each
-    /// voter is (§5.3).
+    /// Returns the highest index that a commit quorum has reached, given each voter's match index
+    /// (§5.3).
     pub fn quorum_index(&self, reached: impl Fn(ServerId) -> Index) -> Index {
         Index(self.quorum_value(|id| reached(id).0))
     }
 
-    /// Fewer servers than these commit nothing. While joint, it may take more.
+    /// Returns a lower bound on the size of a commit quorum. A joint configuration may need more
+    /// servers.
     pub(crate) fn fewest_to_commit(&self) -> usize {
         let members = self.members.as_ref();
         members.map_or(0, |members| members.quorums.commit)
     }
 
-    /// The same members, of whom one less than a quorum is enough to commit.
+    /// Returns a copy with each commit quorum reduced by one, to simulate a disabled rule.
     pub(crate) fn one_less(&self) -> Configuration {
         let mut fewer = self.clone();
         for members in fewer.members.iter_mut().chain(&mut fewer.outgoing) {
@@ -464,15 +538,18 @@ impl Configuration {
         fewer
     }
 
-    /// The highest value that a commit quorum has reached.
+    /// Returns the highest value that a commit quorum has reached.
     pub(crate) fn quorum_value(&self, value: impl Fn(ServerId) -> u64) -> u64 {
         let reached = |members: &Members| members.reached(&value);
         let new = self.members.as_ref().map_or(0, reached);
         (self.outgoing.as_ref()).map_or(new, |old| new.min(reached(old)))
     }
 
-    /// The voters without whom no commit quorum has what `has` asks for: as
-    /// many of them as are missing must get it. Empty when there is a quorum.
+    /// Returns the voters that could complete a commit quorum, given the servers for which `has`
+    /// returns `true`.
+    ///
+    /// The result lists every remaining voter of each set that lacks a quorum, even if fewer would
+    /// suffice. It is empty if there is already a quorum.
     pub fn missing(&self, has: impl Fn(ServerId) -> bool) -> Vec<ServerId> {
         let mut missing: Vec<ServerId> = Vec::new();
         for members in self.sets() {
@@ -488,12 +565,12 @@ impl Configuration {
         missing
     }
 
-    /// Whether one of the sets of members is like this. It is asked for each message.
+    /// Returns whether either set of members satisfies `predicate`. Called for every message.
     fn any(&self, is_so: impl Fn(&Members) -> bool) -> bool {
         self.members.as_ref().is_some_and(&is_so) || self.outgoing.as_ref().is_some_and(is_so)
     }
 
-    /// The one or two sets of members that must agree.
+    /// Iterates over the one or two sets of members.
     fn sets(&self) -> impl Iterator<Item = &Members> {
         self.members.iter().chain(&self.outgoing)
     }

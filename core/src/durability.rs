@@ -1,7 +1,12 @@
-//! Which writes are under way, and therefore what of the memory is durable.
+//! Tracking of asynchronous disk writes.
 //!
-//! The disk applies writes in order of their ids, but the caller may report
-//! them in any order: a write counts only when all before it count too.
+//! The server updates its in-memory state immediately and issues writes that complete later. This
+//! module batches changes into writes and tracks how much of the state is durable. A message that
+//! depends on some state is tagged with a *barrier*, the ID of the write that must complete before
+//! the message can be sent.
+//!
+//! The disk applies writes in ID order, but the application may report completions in any order. A
+//! write counts as durable only once all earlier writes have been reported too.
 
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;
@@ -15,24 +20,25 @@ use crate::server::Server;
 use crate::snapshot::SnapshotWrite;
 use crate::types::{Index, Time, WriteId};
 
-/// The most writes under way. What changes meanwhile is merged into the next one.
+/// Maximum number of pending writes. Further changes accumulate until a write completes.
 const MAX_WRITES: usize = 256;
 
-/// The most changes of snapshots that wait for a write of their own.
+/// Maximum number of queued snapshot changes, each of which needs its own write.
 const MAX_SNAPSHOT_WRITES: usize = 64;
 
 #[derive(Clone, Copy, Debug)]
 struct Pending {
-    /// When it was asked for.
+    /// Time at which the write was issued.
     since: Time,
-    /// It vouches for the log up to here.
+    /// Last log index that this write makes durable. Lowered if the log is truncated in the
+    /// meantime.
     log: Index,
-    /// A snapshot up to here becomes the server's own.
+    /// Last index of the snapshot that this write installs, or zero.
     installs: Index,
     done: bool,
 }
 
-/// A change of a snapshot that waits for its write, and what it installs.
+/// A snapshot change that is queued for writing.
 #[derive(Clone, Debug)]
 struct SnapshotChange {
     write: Box<SnapshotWrite>,
@@ -40,30 +46,30 @@ struct SnapshotChange {
     installs: Option<Index>,
 }
 
-/// Tracks the writes of one incarnation of a server.
+/// Tracks the unwritten changes and pending writes of a server since it last started.
 #[derive(Clone, Debug)]
 pub(crate) struct Durability {
     issued: WriteId,
     durable: WriteId,
-    /// The writes after `durable`, one by one.
+    /// Writes issued after `durable`, in ID order.
     pending: VecDeque<Pending>,
-    /// The write that carries the current term and vote.
+    /// The latest write that included the term and vote.
     hard_state_write: WriteId,
     hard_state_changed: bool,
-    /// The first entry that no write has been issued for.
+    /// First changed log index that no write covers yet.
     unwritten: Option<Index>,
     snapshots: VecDeque<SnapshotChange>,
-    /// The log up to here is on disk exactly as it is in memory.
+    /// Last index up to which the log on disk matches the log in memory.
     stable: Index,
-    /// From here on, the disk has entries that a snapshot replaced: a crash came before they
-    /// were removed. They go first, so that nothing new ever stands on them.
+    /// First index of stale entries that a crash left on disk while a snapshot was replacing them.
+    /// They are deleted first, so that no new entry is ever appended after them.
     leftover: Option<Index>,
-    /// Whether anything of this is to be written: it is asked at every poll.
+    /// Whether there is anything to write. Cached because every poll checks it.
     has_changed: bool,
 }
 
 impl Durability {
-    /// Starts with a log that came from the disk.
+    /// Creates a tracker for a recovered log that is durable up to `last`.
     pub(crate) fn new(last: Index) -> Durability {
         Durability {
             issued: WriteId(0),
@@ -79,7 +85,7 @@ impl Durability {
         }
     }
 
-    /// The disk has entries from here on that are not in the log.
+    /// Schedules the deletion of stale entries on disk, from `first` onwards.
     pub(crate) fn log_left_over(&mut self, first: Index) {
         self.leftover = Some(first);
         self.has_changed = true;
@@ -90,14 +96,14 @@ impl Durability {
         self.has_changed = true;
     }
 
-    /// Entries were appended, the first of them here.
+    /// Records that entries were appended, starting at `first`.
     pub(crate) fn log_changed(&mut self, first: Index) {
         self.unwritten = Some(self.unwritten.map_or(first, |other| other.min(first)));
         self.has_changed = true;
     }
 
-    /// The entries from here on were removed. What is there on the disk, now or
-    /// soon, must not vouch for what comes instead.
+    /// Records that the log was truncated from `first` onwards. Completed and pending writes of the
+    /// old entries must not count for their replacements.
     pub(crate) fn log_removed(&mut self, first: Index) {
         self.log_changed(first);
         let kept = first.previous();
@@ -107,13 +113,13 @@ impl Durability {
         }
     }
 
-    /// Whether some write has brought the log up to here, as it is.
+    /// Returns whether writes have been issued for the current log up to `index`.
     pub(crate) fn is_issued(&self, index: Index) -> bool {
         self.unwritten.is_none_or(|first| index < first)
     }
 
-    /// A part of a snapshot is to be written, or the caller's own snapshot to be
-    /// recorded. Says after which write that is done, or `None` when too many wait.
+    /// Queues the write of a received chunk or a locally taken snapshot. Returns the barrier for
+    /// it, or `None` if the queue is full.
     pub(crate) fn snapshot_changed(
         &mut self,
         write: SnapshotWrite,
@@ -131,9 +137,8 @@ impl Durability {
         Some(self.barrier())
     }
 
-    /// The snapshot whose last part was just handed over takes effect with it,
-    /// up to `last`. Unless the log goes on beyond it, nothing that was written
-    /// to the log before counts any more.
+    /// Marks the most recently queued chunk as installing a snapshot that ends at `last`. Unless
+    /// `keep_log` is set, earlier log writes no longer count.
     pub(crate) fn install(&mut self, last: Index, keep_log: bool) {
         if let Some(change) = self.snapshots.back_mut() {
             change.installs = Some(last);
@@ -150,13 +155,12 @@ impl Durability {
         }
     }
 
-    /// Whether something changed that may be written now.
+    /// Returns whether there are changes to write and room for another pending write.
     pub(crate) fn is_due(&self) -> bool {
         self.has_changed && self.pending.len() < MAX_WRITES
     }
 
-    /// The write that covers everything that changed: all that queued up since
-    /// the last one travels together.
+    /// Issues a write that batches the accumulated changes, including at most one snapshot change.
     pub(crate) fn issue(&mut self, hard_state: HardState, last: Index, now: Time) -> Write {
         debug_assert!(self.is_due(), "a write changes something");
         self.issued = self.issued.next();
@@ -165,8 +169,8 @@ impl Durability {
             Some(_) => None,
             None => self.snapshots.pop_front(),
         };
-        // The log goes with the last of several changes of snapshots, since it
-        // may rest on them.
+        // Log changes may depend on the queued snapshot changes, so write them with the last of
+        // those.
         let log = if let Some(first) = leftover {
             let last = first.previous();
             Some(LogWrite { first, last })
@@ -198,8 +202,7 @@ impl Durability {
         }
     }
 
-    /// How many writes that are not durable yet come before the one with this id, if
-    /// it is not either.
+    /// Returns the position of write `id` in `pending`, or `None` if it is already durable.
     fn place_of(&self, id: WriteId) -> Result<Option<usize>, WriteError> {
         if id == WriteId(0) || id > self.issued {
             return Err(WriteError::NeverIssued { id });
@@ -208,9 +211,9 @@ impl Durability {
         Ok(place.map(|place| place as usize))
     }
 
-    /// Marks a write as done and moves the durable state forward.
+    /// Marks a write as complete and advances the durable state as far as possible.
     pub(crate) fn complete(&mut self, id: WriteId) -> Result<(), WriteError> {
-        // Mostly it is the oldest.
+        // Fast path: writes usually complete in order.
         if id == self.durable.next()
             && let Some(oldest) = self.pending.pop_front()
         {
@@ -222,7 +225,7 @@ impl Durability {
         Ok(())
     }
 
-    /// The same for a write and all before it.
+    /// Marks a write and all earlier writes as complete.
     pub(crate) fn complete_up_to(&mut self, id: WriteId) -> Result<(), WriteError> {
         let place = self.place_of(id)?;
         let done = place.map_or(0, |place| place.saturating_add(1));
@@ -245,22 +248,22 @@ impl Durability {
         self.durable = self.durable.next();
     }
 
-    /// Since when the oldest write has been under way, if one is.
+    /// Returns the time at which the oldest pending write was issued.
     pub(crate) fn writes_since(&self) -> Option<Time> {
         self.pending.front().map(|pending| pending.since)
     }
 
-    /// The last index up to which memory and disk agree.
+    /// Returns the last index up to which the log on disk matches the log in memory.
     pub(crate) fn stable(&self) -> Index {
         self.stable
     }
 
-    /// The last write that is durable together with all before it.
+    /// Returns the highest ID up to which all writes are durable.
     pub(crate) fn durable(&self) -> WriteId {
         self.durable
     }
 
-    /// The write after which the current term and vote are durable.
+    /// Returns the write after which the current term and vote are durable.
     pub(crate) fn hard_state_barrier(&self) -> WriteId {
         if self.hard_state_changed {
             self.issued.next()
@@ -269,10 +272,10 @@ impl Durability {
         }
     }
 
-    /// The write after which everything in memory is durable.
+    /// Returns the write after which all current in-memory state is durable.
     pub(crate) fn barrier(&self) -> WriteId {
-        // The log goes with the last of the snapshots' writes, and the hard state with the
-        // first of all.
+        // Predict how many writes `issue` will need: the hard state goes in the first one, and the
+        // log goes with the last snapshot change.
         let later = (self.snapshots.len() as u64).max(u64::from(self.unwritten.is_some()));
         let writes = if later > 0 {
             later.saturating_add(u64::from(self.leftover.is_some()))
@@ -283,24 +286,32 @@ impl Durability {
     }
 }
 
-/// What the caller says of its disk.
+/// Reporting completed writes.
 impl<C: Command, O: Observer> Server<C, O> {
-    /// This one write is durable. Writes may be reported in any order and more than
-    /// once, and each of them must be, since a write says nothing of those before it:
-    /// after one that is missing, nothing counts. A disk that makes many durable at
-    /// once reports them by [`Server::written_up_to`].
+    /// Reports that write `id` is durable.
     ///
-    /// Ids start anew when a server starts: a report that was meant for an
-    /// earlier start of it must not arrive here. A write that failed is not
-    /// durable and never will be; stop the server and start it from its disk.
+    /// Writes can be reported in any order and more than once. Every write must be reported,
+    /// because a write has no effect until all earlier ones have been. To report a whole batch, use
+    /// [`Server::written_up_to`].
+    ///
+    /// Write IDs start over when a server restarts, so never report a write from before a restart.
+    /// If a write fails, do not report it: stop the server and restart it from its disk.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`WriteError::NeverIssued`] if this server has not issued a write with that ID.
     pub fn written(&mut self, now: Time, id: WriteId) -> Result<(), WriteError> {
         self.durability.complete(id)?;
         self.writes_completed(now);
         Ok(())
     }
 
-    /// This write is durable, and so are all that were handed out before it: one
-    /// `fsync` often ends a whole group. Otherwise as [`Server::written`].
+    /// Reports that write `id` and all earlier writes are durable, for example after one `fsync`
+    /// for a batch. See [`Server::written`] for details.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`WriteError::NeverIssued`] if this server has not issued a write with that ID.
     pub fn written_up_to(&mut self, now: Time, id: WriteId) -> Result<(), WriteError> {
         self.durability.complete_up_to(id)?;
         self.writes_completed(now);
@@ -313,14 +324,15 @@ impl<C: Command, O: Observer> Server<C, O> {
             RoleState::Candidate { .. } => self.count_own_vote(),
             RoleState::Leader(_) => {
                 self.advance_commit();
-                // Witnesses get what is on the leader's disk.
+                // Witnesses receive only entries that are durable on the leader, so there may be
+                // more to send.
                 self.replication_due |= self.configurations.has_witnesses(self.commit);
             }
             RoleState::Follower { .. } | RoleState::PreCandidate { .. } => {}
         }
     }
 
-    /// Where in the outbox the first message is that waits for no write.
+    /// Returns the outbox position of the first message whose barrier is durable.
     pub(crate) fn ready_message(&self) -> Option<usize> {
         let durable = self.durability.durable();
         if self.outbox.front()?.0 <= durable {
@@ -330,7 +342,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     pub(crate) fn take_message(&mut self, place: usize) -> Option<Output<C>> {
-        // The usual case, in which the message is moved only once.
+        // Fast path that moves the message only once.
         if place == 0 && !matches!(self.outbox.front()?.1.body, Body::InstallSnapshot { .. }) {
             return Some(Output::Send(self.outbox.pop_front()?.1));
         }
@@ -379,8 +391,8 @@ mod tests {
         assert_eq!(durability.durable(), second);
     }
 
-    /// The ABA race: the completion of a write must not vouch for entries that
-    /// replaced what it wrote.
+    /// Regression test for an ABA race: completing a write must not mark the entries that replaced
+    /// its contents as durable.
     #[test]
     fn an_old_write_does_not_vouch_for_a_newer_entry() {
         let mut durability = Durability::new(Index(0));

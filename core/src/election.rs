@@ -1,5 +1,9 @@
-//! Leader election: §5.2 of the paper, with the restriction of §5.4.1, PreVote
-//! (dissertation 9.6) and the protection of a leader that is alive (4.2.3).
+//! Leader election (§5.2), including the election restriction (§5.4.1), PreVote (dissertation 9.6)
+//! and leader stickiness (dissertation 4.2.3).
+//!
+//! A server grants at most one vote per term and persists it first. Election quorums intersect, so
+//! each term has at most one leader. A server also refuses candidates whose logs are less up to
+//! date than its own, so the winner has every committed entry.
 
 use alloc::vec::Vec;
 
@@ -13,17 +17,17 @@ use crate::rule::Rule;
 use crate::server::Server;
 use crate::types::{Position, ServerId, Term};
 
-/// The most doublings of a candidate's timeout.
+/// Maximum number of times that exponential backoff doubles a candidate's timeout.
 const MAX_DOUBLINGS: u32 = 6;
 
-/// What a vote is decided by, besides the candidate's term.
+/// A candidate's last log position and priority, which voters compare with their own.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Credentials {
     pub(crate) last: Position,
     pub(crate) priority: u64,
 }
 
-/// The candidate's side.
+/// Campaigning.
 impl<C: Command, O: Observer> Server<C, O> {
     pub(crate) fn election_timed_out(&mut self) {
         self.had_its_turn = true;
@@ -38,8 +42,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Dissertation 9.6: a server first asks whether it would be elected, in
-    /// its old term, so that nobody is disturbed if not.
+    /// Starts a PreVote round (dissertation 9.6). The term is not incremented, so a server that
+    /// cannot win does not disrupt the cluster.
     fn start_pre_election(&mut self, reason: ElectionReason) {
         let Some(term) = self.hard_state.term.checked_next() else {
             return self.reset_election_timer(TimerReason::ElectionStarted);
@@ -62,11 +66,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.count_vote(self.config.id, true);
     }
 
-    /// §5.2: to begin an election, a follower increments its term, votes for
-    /// itself and asks all others, and draws a new timeout.
+    /// Starts an election (§5.2): increments the term, votes for this server, resets the election
+    /// timer and requests votes.
     pub(crate) fn start_election(&mut self, reason: ElectionReason) {
         let Some(term) = self.hard_state.term.checked_next() else {
-            // No term is left. Only a hostile message can lead here.
+            // The term would overflow. Only a malicious message can cause this.
             return self.reset_election_timer(TimerReason::ElectionStarted);
         };
         self.note(Note::ElectionStarted { term, reason });
@@ -99,7 +103,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// The candidate's vote for itself counts when it is durable, as every vote.
+    /// Counts the candidate's own vote once it is durable, as is required of every vote.
     pub(crate) fn count_own_vote(&mut self) {
         let me = self.config.id;
         let heard = self.votes().any(|(voter, _)| voter == me);
@@ -124,7 +128,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     fn on_answer(&mut self, voter: ServerId, granted: bool) {
-        // A repeated answer must not count twice, nor one of a stranger at all.
+        // Ignore duplicate replies and replies from non-voters.
         let heard = self.config.keeps(Rule::CountVotersOnce)
             && self.votes().any(|(other, _)| other == voter);
         if !heard && self.configuration().is_voter(voter) {
@@ -145,7 +149,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             || wins_without_majority(&self.config, configuration, votes);
         let needed = configuration.votes_needed(has_vote) as u64;
         let voters = configuration.voters().len();
-        // A candidate that is being removed votes for itself, and is no voter.
+        // A candidate that is being removed votes for itself, but that vote does not count.
         let counts = |vote: &&Vote| vote.granted && configuration.is_voter(vote.voter);
         let refusals = votes.iter().filter(|vote| !vote.granted).count();
         let votes = votes.iter().filter(counts).count() as u64;
@@ -174,8 +178,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// §5.2, §8: the winner starts with an entry of its own term, which lets it
-    /// commit what it inherited, and makes itself known at once.
+    /// Becomes leader and sends heartbeats immediately (§5.2). Appends a no-op entry so that
+    /// entries from earlier terms can be committed (§8).
     fn become_leader(&mut self) {
         let last = self.log.last();
         self.note(Note::LeaderElected {
@@ -212,8 +216,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.send_heartbeats();
     }
 
-    /// The range that the next election timeout is drawn from (§5.2), and what
-    /// back-off makes of it for a candidate.
+    /// Returns the range for the next election timeout in microseconds (§5.2), with backoff applied
+    /// for a candidate.
     pub(crate) fn timeout_range(&self) -> (u64, u64) {
         let config = &self.config;
         let followers = (
@@ -232,7 +236,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         (min.saturating_mul(factor), max.saturating_mul(factor))
     }
 
-    /// All voters but this server.
+    /// Returns all voters except this server.
     pub(crate) fn peers(&self) -> Vec<ServerId> {
         let mut peers = self.configuration().all();
         peers.retain(|&id| id != self.config.id && self.configuration().is_voter(id));
@@ -240,11 +244,13 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 }
 
-/// The voter's side.
+/// Voting.
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Dissertation 4.2.3: while a leader is alive, requests for votes change
-    /// nothing, not even the term, unless the leader itself wants the election.
-    /// `None` lets the message in.
+    /// Returns the reason to refuse a vote request in order to protect a live leader, if any
+    /// (dissertation 4.2.3).
+    ///
+    /// A request that is refused here changes no state, not even the term. Elections started by a
+    /// leadership transfer are exempt.
     pub(crate) fn protection(&self, message: &Message<C>) -> Option<VoteRefusal> {
         let applies = match message.body {
             Body::RequestPreVote { .. } => true,
@@ -255,8 +261,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             return None;
         }
         let patience = self.config.election_timeout_min_us;
-        // A leader relies on whom it was heard by, also when that one has learned of a higher
-        // term since, and knows no leader any more.
+        // The leader's lease depends on our promise not to vote. Keep that promise even if we have
+        // since restarted, or seen a higher term and forgotten the leader.
         let since = self.leader().map_or(self.leader_heard, |_| self.started);
         let promised = since.after_us(patience);
         let promises = self.config.lease_reads && self.config.keeps(Rule::LeaseOutlivesRestart);
@@ -264,7 +270,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             return Some(VoteRefusal::LeasePromised { until: promised });
         }
         let (leader, heard) = match &self.role {
-            // A leader that asks for votes leads no more.
+            // If our own leader is requesting votes, it has already stepped down.
             RoleState::Follower {
                 leader: Some(leader),
             } if *leader != message.from => (*leader, self.leader_heard),
@@ -275,7 +281,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         (self.now < until).then_some(VoteRefusal::LeaderAlive { leader, until })
     }
 
-    /// Says no to a candidate without having looked at its request.
+    /// Refuses a vote or pre-vote request without processing it.
     #[inline(never)]
     pub(crate) fn refuse_protected(&mut self, message: &Message<C>, reason: VoteRefusal) {
         let candidate = message.from;
@@ -309,7 +315,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     fn answer_pre_vote(&mut self, candidate: ServerId, term: Term, refusal: Option<VoteRefusal>) {
         let granted = refusal.is_none();
-        // No timer is reset: nothing has happened yet.
+        // A pre-vote is not binding, so it does not reset the election timer.
         self.note(match refusal {
             None => Note::PreVoteGranted { candidate, term },
             Some(reason) => Note::PreVoteRefused {
@@ -337,8 +343,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.consider_campaigning(refusal);
     }
 
-    /// A candidate whose own vote does not count may need others that are out of reach, and
-    /// hold up by a vote for itself, term after term, the one server that could win.
+    /// Delays our next election if our vote for ourselves, which does not count, blocked an
+    /// eligible rival.
+    ///
+    /// A candidate that is not a voter may be unable to reach a quorum. By voting for itself term
+    /// after term, it could block the only server that can win.
     fn give_way(&mut self, refusal: Option<VoteRefusal>, credentials: Credentials) {
         let me = self.config.id;
         let held_up = refusal == Some(VoteRefusal::AlreadyVoted { for_candidate: me });
@@ -353,7 +362,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         match refusal {
             None => {
                 self.note(Note::VoteGranted { candidate, term });
-                // §5.2: only a vote that is granted resets the timer.
+                // §5.2: only a granted vote resets the election timer.
                 self.reset_election_timer(TimerReason::VoteGranted);
             }
             Some(reason) => {
@@ -368,11 +377,11 @@ impl<C: Command, O: Observer> Server<C, O> {
                 }
             }
         }
-        // A vote leaves when it cannot be forgotten any more.
+        // `send` holds the reply until the vote is durable.
         self.send(candidate, Body::RequestVoteReply { granted });
     }
 
-    /// Figure 2, RequestVote, receiver: `None` is a vote.
+    /// Returns the reason to refuse a vote, or `None` to grant it (Figure 2, RequestVote receiver).
     fn vote_refusal(
         &self,
         candidate: ServerId,
@@ -397,7 +406,8 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     fn log_refusal(&self, candidate: Credentials) -> Option<VoteRefusal> {
-        // §5.4.1: the later last term wins; with equal terms, the longer log.
+        // §5.4.1: the log with the later last term is more up to date. If the terms are equal, the
+        // longer log is.
         let own = self.log.last();
         let behind = if self.config.keeps(Rule::VoteByLastTerm) {
             candidate.last < own
@@ -411,9 +421,9 @@ impl<C: Command, O: Observer> Server<C, O> {
             });
         }
         let (theirs, ours) = (candidate.priority, self.config.priority);
-        // A server that could itself be elected waits for its own turn. One whose
-        // log is behind has no turn, and one that may not campaign never will. Who
-        // had its turn in vain may be unable to win, and does not hold the others up.
+        // Refuse a lower priority only if we could win instead: our log is equally up to date and
+        // we may campaign. Once we have campaigned without success, we may be unable to win, so we
+        // stop blocking others.
         let waits = self.may_campaign && !self.had_its_turn;
         if theirs < ours && candidate.last == own && waits {
             return Some(VoteRefusal::LowerPriority {

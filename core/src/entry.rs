@@ -1,5 +1,4 @@
-//! What is replicated: entries, what they carry, and what the core needs to know
-//! about commands.
+//! Log entries, their payloads, and the trait for application commands.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -7,9 +6,10 @@ use alloc::vec::Vec;
 use crate::configuration::Configuration;
 use crate::types::{Index, Position, Term};
 
-/// What the state machine understands. Raft only carries it and needs its size.
+/// A command for the application's state machine. Raft treats commands as opaque, apart from their
+/// size.
 pub trait Command: Clone {
-    /// The size that counts against the limits of [`Config`](crate::Config).
+    /// Returns the size that counts toward the byte limits in [`Config`](crate::Config).
     fn size_bytes(&self) -> u64;
 }
 
@@ -25,41 +25,41 @@ impl Command for Arc<[u8]> {
     }
 }
 
-/// What an entry carries.
+/// The contents of a log entry.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Payload<C> {
-    /// Nothing: what a new leader appends so that it can commit at once
-    /// (§8; dissertation 6.4).
+    /// A no-op, which a new leader appends so that it can commit an entry from its own term (§8;
+    /// dissertation 6.4).
     Noop,
     /// A command for the state machine.
     Command(C),
-    /// Who decides from here on, from the moment that the entry is in the log
+    /// A new cluster configuration, which takes effect as soon as the entry is appended
     /// (dissertation 4.1).
     Configuration(Arc<Configuration>),
-    /// A command as a witness stores it: that it is there, and not what it says.
+    /// A placeholder that a witness stores instead of a command.
     Omitted,
 }
 
-/// One entry of the log.
+/// An entry in the replicated log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry<C> {
-    /// Its place in the log.
+    /// The entry's index in the log.
     pub index: Index,
-    /// The term of the leader that created it.
+    /// The term of the leader that created the entry.
     pub term: Term,
-    /// What it carries.
+    /// The entry's contents.
     pub payload: Payload<C>,
 }
 
 impl<C> Entry<C> {
-    /// Whether it is a command of which only this is known.
+    /// Returns whether the entry is a witness's placeholder for a command.
     pub(crate) fn is_omitted(&self) -> bool {
         matches!(self.payload, Payload::Omitted)
     }
 
-    /// Term and index together.
+    /// Returns the entry's term and index.
     pub fn position(&self) -> Position {
         Position {
             term: self.term,
@@ -67,7 +67,7 @@ impl<C> Entry<C> {
         }
     }
 
-    /// The command, if it carries one.
+    /// Returns the command, if the entry holds one.
     pub fn command(&self) -> Option<&C> {
         match &self.payload {
             Payload::Command(command) => Some(command),
@@ -75,7 +75,7 @@ impl<C> Entry<C> {
         }
     }
 
-    /// The configuration, if it carries one.
+    /// Returns the configuration, if the entry holds one.
     pub fn configuration(&self) -> Option<&Arc<Configuration>> {
         match &self.payload {
             Payload::Configuration(configuration) => Some(configuration),
@@ -89,7 +89,7 @@ impl<C: Command> Entry<C> {
         self.command().map_or(0, Command::size_bytes)
     }
 
-    /// The entry as a witness receives it.
+    /// Returns a copy for a witness, with any command replaced by a placeholder.
     pub(crate) fn for_witness(&self) -> Entry<C> {
         Entry {
             payload: match &self.payload {

@@ -1,7 +1,7 @@
-//! Why something has not happened yet, for those who ask.
+//! Status queries that explain what an entry, proposal or read is waiting for.
 //!
-//! What has happened, and why, an [`Observer`](crate::Observer) hears when it
-//! happens. A silence makes no note: here it can be asked about.
+//! An [`Observer`](crate::Observer) reports decisions as they are made. These queries cover the
+//! opposite case, in which nothing has happened yet.
 
 use alloc::vec::Vec;
 
@@ -11,88 +11,88 @@ use crate::role::RoleState;
 use crate::server::Server;
 use crate::types::{Index, Position, ReadId, Round, ServerId, Term};
 
-/// How an entry stands with regard to being committed.
+/// The commit status of a log entry, returned by [`Server::commit_status`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum CommitStatus {
-    /// It is committed.
+    /// The entry is committed.
     Committed,
-    /// No such entry is in this server's log.
+    /// This server's log has no entry at that index.
     NotInLog,
-    /// Only a leader can tell; this server has heard of nothing.
+    /// This server does not know the entry to be committed, and only the leader can tell why.
     NotLeader {
-        /// Who leads, as far as this server knows.
+        /// The current leader, if known.
         leader: Option<ServerId>,
     },
-    /// Too few servers have it durably (§5.3).
+    /// Too few voters have persisted the entry (§5.3).
     NoQuorum {
-        /// The voters that have it.
+        /// Voters known to have persisted the entry.
         have: Vec<ServerId>,
-        /// The voters that lack it.
+        /// Voters that could complete the quorum.
         missing: Vec<ServerId>,
     },
-    /// Enough servers have it, but it is of an older term, and counting proves
-    /// nothing for it: an entry of the leader's own term has to be committed
-    /// first (§5.4.2, Figure 8).
+    /// A quorum has the entry, but it is from an earlier term. It is committed only when an entry
+    /// from the leader's own term is (§5.4.2, Figure 8).
     OldTerm {
-        /// Its term.
+        /// The entry's term.
         term: Term,
-        /// The leader's first entry, which decides it.
+        /// Index of the first entry in the leader's term, which must be committed.
         waits_for: Index,
-        /// The voters that lack that one.
+        /// Voters that could complete the quorum for `waits_for`.
         missing: Vec<ServerId>,
     },
 }
 
-/// What became of a proposal, as far as one server can tell.
+/// The status of a proposal as seen by one server, returned by [`Server::proposal_status`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum ProposalStatus {
-    /// It is committed: it happened.
+    /// The proposal is committed.
     Committed,
-    /// It is in the log and not committed; [`Server::commit_status`] says why.
+    /// The proposal is in the log but is not committed yet. [`Server::commit_status`] gives the
+    /// reason.
     Pending,
-    /// It never happened and never will: what is committed leaves no place for it.
+    /// The proposal conflicts with a committed entry, so it can never be committed.
     Overwritten {
-        /// The term of the entry that is committed in its place, or of one before
-        /// it that is newer than the proposal.
+        /// Term of the conflicting entry: either the one committed at the proposal's index, or an
+        /// earlier committed entry with a higher term than the proposal.
         by: Term,
     },
-    /// It is not in this log, and may be in others: it can still go both ways.
+    /// The proposal is not in this log but may be in others, so it could still be committed.
     Undecided,
-    /// A snapshot covers its place; nobody can tell from this log any more.
+    /// The proposal's index has been compacted, so this server can no longer tell.
     Compacted,
 }
 
-/// What a read waits for.
+/// The status of a read, returned by [`Server::read_status`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum ReadStatus {
-    /// It has ended, or never began.
+    /// No read with this ID is pending. It has finished or never started.
     Unknown,
-    /// The leader was asked and has not answered.
+    /// The read was forwarded to the leader, which has not replied yet.
     AskedLeader {
-        /// The leader.
+        /// The current leader, if known.
         leader: Option<ServerId>,
     },
-    /// A quorum must answer messages that left after the read began.
+    /// The leader is waiting for a quorum to acknowledge messages sent after the read started.
     NeedsQuorum {
-        /// The round of those messages.
+        /// The round that must be acknowledged.
         round: Round,
-        /// The voters that have not answered.
+        /// Voters that have not acknowledged the round.
         missing: Vec<ServerId>,
     },
-    /// The state machine is behind.
+    /// The read is waiting for the state machine to catch up.
     NeedsApply {
-        /// What it must have applied.
+        /// The index that must be applied.
         index: Index,
-        /// What it has applied.
+        /// The last applied index.
         applied: Index,
     },
 }
 
 impl<C, O> Server<C, O> {
-    /// Why an entry is, or is not, committed.
+    /// Returns whether the entry at `index` is committed and, if not, what it is waiting for.
     pub fn commit_status(&self, index: Index) -> CommitStatus {
         if index <= self.commit {
             return CommitStatus::Committed;
@@ -117,12 +117,13 @@ impl<C, O> Server<C, O> {
         }
     }
 
-    /// What became of the proposal that [`Server::propose`] gave this place. Asked
-    /// on any server, and the same everywhere once it is decided.
+    /// Returns the status of the proposal for which [`Server::propose`] returned `proposed`.
+    ///
+    /// This works on any server. Servers that know the final outcome all agree on it.
     pub fn proposal_status(&self, proposed: Position) -> ProposalStatus {
         let (index, commit) = (proposed.index, self.commit);
-        // Terms never fall along a log: behind a committed entry, an older one has
-        // no place.
+        // Terms never decrease along a log, so a proposal cannot follow a committed entry with a
+        // higher term.
         let settled = self.log.term_at(index.min(commit)).unwrap_or_default();
         match self.log.term_at(index) {
             None if index < self.log.base().index => ProposalStatus::Compacted,
@@ -135,7 +136,7 @@ impl<C, O> Server<C, O> {
         }
     }
 
-    /// What a read of this server's caller waits for.
+    /// Returns the status of a read started with [`Server::read`].
     pub fn read_status(&self, read: ReadId) -> ReadStatus {
         let mine = |origin: Origin| origin == Origin::Caller(read);
         let Some(pending) = self.reads.iter().find(|pending| mine(pending.origin)) else {

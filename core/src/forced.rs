@@ -1,4 +1,4 @@
-//! What an operator does when a quorum is gone for ever: other members, without asking anybody.
+//! Forced reconfiguration, for disaster recovery after the permanent loss of a quorum.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -9,13 +9,15 @@ use crate::output::{HardState, LogWrite, Saved, Write};
 use crate::refusal::ConfigurationError;
 use crate::types::{Position, ServerId, Term, WriteId};
 
-/// So many terms are left out. Another server may have entries of the next ones, and two
-/// logs that have the same index and term are taken for the same up to there.
+/// Number of terms that a forced entry skips. Other servers may have entries from the next few
+/// terms, and reusing one of their index and term pairs would violate Log Matching.
 const TERMS_LEFT_OUT: u64 = 1000;
 
 impl<C> Saved<C> {
-    /// The end of the log. Of two servers, the one where it is greater (by the term first) has
-    /// all that the other knows to be committed (§5.4.1).
+    /// Returns the position of the last entry, taking the snapshot into account.
+    ///
+    /// Of two servers, the one with the greater position has every entry that the other knows to be
+    /// committed (§5.4.1).
     pub fn last(&self) -> Position {
         let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last);
         let covered = covered.unwrap_or_default();
@@ -27,36 +29,44 @@ impl<C> Saved<C> {
         }
     }
 
-    /// The write that makes these the members without asking anybody, with the entry that it
-    /// brings. This is for an operator, when **a quorum is gone for ever** and the cluster
-    /// could neither elect nor commit again.
+    /// Builds a write and a log entry that replace the cluster's members without consensus.
     ///
-    /// **Committed entries can be lost**, with what clients were told of them: those that only
-    /// the missing servers have. Where these can be repaired, repair them instead. Otherwise:
+    /// This is a last resort for when **a quorum is permanently lost**, so that the cluster can
+    /// neither elect a leader nor commit. **Committed entries can be lost**, including writes
+    /// already acknowledged to clients, if only the missing servers have them. Repair those servers
+    /// if you can. Otherwise:
     ///
-    /// 1. Make sure that the missing servers stay away. A quorum of them that came back would
-    ///    elect a leader of its own and answer clients: there would be two clusters.
-    /// 2. Stop the others, and choose the one whose log [ends last](Saved::last).
-    ///    Only it can be elected, so a witness is refused.
-    /// 3. Make this write durable there, like any other, and on no other server. The new
-    ///    members must contain it.
-    /// 4. Start them again. The others learn of it from this one, and so do new ones.
+    /// 1. Make sure that the missing servers stay down. If a quorum of them returned, it would
+    ///    elect its own leader and cause split brain.
+    /// 2. Stop the surviving servers and choose the one with the [most up-to-date
+    ///    log](Saved::last). Only that server can be elected, so it must not be a witness.
+    /// 3. Call this method for that server only, and persist the write like any other. `members`
+    ///    must include the server.
+    /// 4. Restart the survivors. They, and any new servers, receive the configuration from the
+    ///    chosen server.
     ///
-    /// Former members that are not among the new ones are [locked out](Members::locked_out).
-    /// `founders` is the configuration that the cluster began with, as for
+    /// Former members that are not in `members` are [locked out](Members::locked_out).
+    /// `initial_configuration` is the configuration that the cluster was created with, as for
     /// [`Server::new`](crate::Server::new).
+    ///
+    /// # Errors
+    ///
+    /// Returns [`ConfigurationError::OnlyWitnesses`] if the saved state lacks commands, or
+    /// [`ConfigurationError::LockedOut`] if `members` includes a locked-out server.
+    ///
+    /// # Examples
     ///
     /// ```
     /// use raftworks_core::{Config, Configuration, Members, Saved, Server, ServerId, Time};
     ///
-    /// // Of three servers, 2 and 3 are gone.
-    /// let founders = Configuration::new([1, 2, 3].map(ServerId).to_vec())?;
+    /// // Servers 2 and 3 of a three-server cluster are permanently lost.
+    /// let initial = Configuration::new([1, 2, 3].map(ServerId).to_vec())?;
     /// let mut disk = Saved::<Vec<u8>>::default();
-    /// let (write, entry) = disk.force_members(&founders, Members::new(vec![ServerId(1)])?)?;
+    /// let (write, entry) = disk.force_members(&initial, Members::new(vec![ServerId(1)])?)?;
     /// disk.apply(&write, [entry]);
     ///
     /// let config = Config::new(ServerId(1));
-    /// let server = Server::<_, ()>::new(config, founders, disk, 1, Time(0))?;
+    /// let server = Server::<_, ()>::new(config, initial, disk, 1, Time(0))?;
     /// assert_eq!(server.configuration().voters(), [ServerId(1)]);
     /// # Ok::<(), Box<dyn core::error::Error>>(())
     /// ```

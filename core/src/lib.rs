@@ -1,118 +1,134 @@
-//! One Raft server as a value.
+//! A sans-IO implementation of the [Raft] consensus algorithm.
 //!
-//! This crate owns the algorithm of the extended Raft paper (Ongaro and
-//! Ousterhout, 2014; "§5.2" below means its section 5.2) and of Ongaro's
-//! dissertation, and nothing else: no clock, no source of randomness, no disk,
-//! no socket, no logging, no thread. It is `no_std` with `alloc`, has no
-//! dependency and no `unsafe`.
+//! Raft keeps a log of commands consistent across a cluster, as long as a majority of the servers
+//! can communicate. This crate implements leader election, log replication, snapshots, membership
+//! changes, leadership transfer and linearizable reads. You provide the network, the storage and
+//! the state machine that the commands are applied to.
 //!
-//! # How it is driven
+//! A [`Server`] performs no I/O, spawns no threads and never reads a clock, so it works with any
+//! runtime. It is also deterministic: the same seed and inputs always produce the same outputs. The
+//! crate is `no_std` (with `alloc`), contains no `unsafe` code and has no required dependencies.
 //!
-//! The caller hands in what happened, with the local time, and then takes
-//! outputs until there are none:
+//! Throughout these docs, references such as "§5.2" and "Figure 2" point to the [extended Raft
+//! paper][paper], and references such as "dissertation 6.4" point to [Ongaro's
+//! dissertation][dissertation].
 //!
-//! | What happened | Call |
+//! # Driving a server
+//!
+//! Create a server with [`Server::new`] and run it in an event loop. First, pass in whatever has
+//! happened:
+//!
+//! | Event | Call |
 //! |---|---|
-//! | a message arrived | [`Server::receive`] |
-//! | the deadline passed | [`Server::advance`] |
-//! | a write reached the disk | [`Server::written`], [`Server::written_up_to`] |
-//! | a client wants a command replicated | [`Server::propose`] |
-//! | a client wants to read | [`Server::read`] |
-//! | there is a snapshot of the state machine | [`Server::snapshot_taken`] |
-//! | the application is ready for more, if it takes time | [`Server::apply_up_to`] |
-//! | somebody wants other members, or another leader | [`Server::change_configuration`], [`Server::transfer_leadership`] |
+//! | A message arrived | [`Server::receive`] |
+//! | [`Server::deadline`] passed | [`Server::advance`] |
+//! | A write became durable | [`Server::written`] or [`Server::written_up_to`] |
+//! | A client submitted a command | [`Server::propose`] |
+//! | A client requested a read | [`Server::read`] |
+//! | You saved a snapshot of the state machine | [`Server::snapshot_taken`] |
+//! | A slow state machine is ready for more entries | [`Server::apply_up_to`] |
+//! | An operator requested a membership change | [`Server::change_configuration`] |
+//! | An operator requested a different leader | [`Server::transfer_leadership`] |
 //!
-//! | [`Server::poll`] answers | The caller |
+//! Then call [`Server::poll`] until it returns `None`, and handle each output:
+//!
+//! | Output | Action |
 //! |---|---|
-//! | [`Output::Write`] | makes it durable, then calls [`Server::written`] |
-//! | [`Output::Send`] | sends the message; losing it is allowed |
-//! | [`Output::SendSnapshot`] | puts these bytes of the snapshot in, and sends it |
-//! | [`Output::Apply`] | applies the entries to the state machine, in order |
-//! | [`Output::Restore`] | replaces the state machine by the snapshot |
-//! | [`Output::Read`], [`Output::ReadRefused`] | answers the client |
+//! | [`Output::Write`] | Persist the write, then call [`Server::written`] |
+//! | [`Output::Send`] | Send the message (delivery may be unreliable) |
+//! | [`Output::SendSnapshot`] | Attach a chunk of the snapshot and send the message |
+//! | [`Output::Apply`] | Apply the entries to the state machine, in order |
+//! | [`Output::Restore`] | Replace the state machine's contents with the snapshot |
+//! | [`Output::Read`] | Serve the read from the state machine |
+//! | [`Output::ReadRefused`] | Tell the client to retry |
 //!
-//! [`Server::deadline`] says when to call [`Server::advance`]: there is no tick
-//! to poll. **Hand in all that has arrived before you poll**: what queued up leaves
-//! together, in one write and one message for each follower, which can double the
-//! throughput.
+//! Finally, sleep until the next event or until [`Server::deadline`]. There is no periodic tick.
 //!
-//! Persistence is asynchronous and explicit. A write has an id, and whatever
-//! promises something that the write makes true (a vote, an acknowledgement,
-//! the leader's own share of a majority) stays inside until the caller reports
-//! that id. [`Server::held`] shows what waits for which write. So there is no need to
-//! wait for the disk before the next input, and one `fsync` can serve many writes.
+//! **Pass in all available inputs before you poll.** The server batches them into one write and one
+//! message per follower, which can double throughput.
 //!
-//! # Three servers in a loop
+//! Writes are asynchronous, so you can keep passing in inputs while the disk is busy, and one
+//! `fsync` can cover many writes. The server holds back anything that depends on a write, such as a
+//! vote, an acknowledgement or the leader's own share of a quorum, until you report that write as
+//! durable. [`Server::held`] lists the messages that are waiting.
+//!
+//! # Example: a three-server cluster
+//!
+//! This example elects a leader and replicates a command, using a simulated clock, network and
+//! disk.
 //!
 //! ```
 //! use raftworks_core::{Config, Configuration, Output, Saved, Server, ServerId, Time};
 //!
 //! let ids = [1, 2, 3].map(ServerId);
-//! let mut servers: Vec<Server<Vec<u8>>> = ids
-//!     .iter()
-//!     .map(|&id| {
-//!         let voters = Configuration::new(ids.to_vec()).unwrap();
-//!         Server::new(Config::new(id), voters, Saved::default(), id.0, Time(0)).unwrap()
-//!     })
-//!     .collect();
+//! let mut servers: Vec<Server<Vec<u8>>> = Vec::new();
+//! for id in ids {
+//!     let voters = Configuration::new(ids.to_vec())?;
+//!     let seed = id.0;
+//!     servers.push(Server::new(Config::new(id), voters, Saved::default(), seed, Time(0))?);
+//! }
 //!
-//! let mut now = Time(0);
 //! let mut applied = Vec::new();
 //! while applied.len() < 3 {
-//!     // Nothing is in flight: let time pass until the next deadline.
-//!     now = servers.iter().filter_map(|s| s.deadline()).min().unwrap();
+//!     // No messages are in flight, so skip ahead to the next deadline.
+//!     let now = servers.iter().filter_map(|s| s.deadline()).min().unwrap();
 //!     for server in &mut servers {
 //!         server.advance(now);
 //!     }
 //!     if let Some(leader) = servers.iter_mut().find(|s| s.is_leader()) {
-//!         let _ = leader.propose(now, b"x=7".to_vec());
+//!         leader.propose(now, b"x=7".to_vec())?;
 //!     }
-//!     // Deliver everything at once; a real program has a network and a disk here.
-//!     let mut quiet = false;
-//!     while !quiet {
-//!         quiet = true;
+//!
+//!     // Handle outputs until every server is idle.
+//!     let mut idle = false;
+//!     while !idle {
+//!         idle = true;
 //!         for i in 0..servers.len() {
 //!             while let Some(output) = servers[i].poll() {
-//!                 quiet = false;
+//!                 idle = false;
 //!                 match output {
-//!                     Output::Write(write) => servers[i].written(now, write.id).unwrap(),
+//!                     // A real application persists the write first.
+//!                     Output::Write(write) => servers[i].written(now, write.id)?,
 //!                     Output::Send(message) => {
 //!                         let to = message.to.0 as usize - 1;
-//!                         servers[to].receive(now, message).unwrap();
+//!                         servers[to].receive(now, message)?;
 //!                     }
 //!                     Output::Apply { first, last } => {
 //!                         for entry in servers[i].log().range(first, last) {
-//!                             if let Some(command) = entry.command() {
-//!                                 applied.push((servers[i].id(), command.clone()));
-//!                             }
+//!                             applied.extend(entry.command().cloned());
 //!                         }
 //!                     }
-//!                     // Snapshots and reads: see below.
+//!                     // The next example covers snapshots and reads.
 //!                     _ => {}
 //!                 }
 //!             }
 //!         }
 //!     }
 //! }
-//! assert!(applied.iter().all(|(_, command)| command == b"x=7"));
+//! assert!(applied.iter().all(|command| command == b"x=7"));
+//! # Ok::<(), Box<dyn core::error::Error>>(())
 //! ```
 //!
-//! # Restarts, snapshots, reads and members
+//! # Example: reads, snapshots, restarts and membership
 //!
-//! One server is a cluster, too. Its state machine is a list of words, and its disk is
-//! what [`Saved::apply`] makes of its writes.
+//! This example uses a single-server cluster. Its state machine is a list of words, and its disk is
+//! a [`Saved`] value that is updated with [`Saved::apply`].
 //!
 //! ```
 //! use raftworks_core::{
-//!     Change, ChangeRefusal, Config, Configuration, Index, Output, ReadKind, Saved, Server,
-//!     ServerId, Time,
+//!     Change, ChangeRefusal, Config, Configuration, Output, ReadKind, Saved, Server, ServerId,
+//!     Time,
 //! };
 //!
-//! type Words = Vec<Vec<u8>>;
+//! type Word = Vec<u8>;
 //!
-//! /// Does what the server asks for. The answers to reads come back.
-//! fn work(server: &mut Server<Vec<u8>>, disk: &mut Saved<Vec<u8>>, words: &mut Words) -> Vec<usize> {
-//!     let mut answers = Vec::new();
+//! /// Handles all outputs and returns the number of words that each read saw.
+//! fn drive(
+//!     server: &mut Server<Word>,
+//!     disk: &mut Saved<Word>,
+//!     words: &mut Vec<Word>,
+//! ) -> Vec<usize> {
+//!     let mut reads = Vec::new();
 //!     while let Some(output) = server.poll() {
 //!         match output {
 //!             Output::Write(write) => {
@@ -123,84 +139,104 @@
 //!                 let entries = server.log().range(first, last);
 //!                 words.extend(entries.filter_map(|entry| entry.command().cloned()));
 //!             }
-//!             // A real program finds the bytes that it kept for this snapshot.
-//!             Output::Restore(snapshot) => *words = vec![b"a".to_vec(); snapshot.size_bytes as usize],
-//!             Output::Read { .. } => answers.push(words.len()),
-//!             Output::ReadRefused { reason, .. } => panic!("ask again: {reason}"),
-//!             // Nobody else is there.
+//!             // A real application loads the data that it saved for this snapshot.
+//!             Output::Restore(snapshot) => {
+//!                 *words = vec![b"a".to_vec(); snapshot.size_bytes as usize];
+//!             }
+//!             Output::Read { .. } => reads.push(words.len()),
+//!             Output::ReadRefused { reason, .. } => panic!("read refused: {reason}"),
+//!             // No other server is running.
 //!             Output::Send(_) | Output::SendSnapshot { .. } => {}
 //!         }
 //!     }
-//!     answers
+//!     reads
 //! }
 //!
-//! let (mut disk, mut words) = (Saved::default(), Words::new());
+//! let (mut disk, mut words) = (Saved::default(), Vec::new());
 //! let config = Config::recommended(ServerId(1));
-//! let founders = Configuration::new(vec![ServerId(1)])?;
-//! let mut server = Server::new(config.clone(), founders.clone(), disk.clone(), 1, Time(0))?;
+//! let initial = Configuration::new(vec![ServerId(1)])?;
+//! let mut server = Server::new(config.clone(), initial.clone(), disk.clone(), 1, Time(0))?;
 //! server.campaign(Time(0));
-//! work(&mut server, &mut disk, &mut words);
+//! drive(&mut server, &mut disk, &mut words);
 //! for _ in 0..3 {
 //!     server.propose(Time(0), b"a".to_vec())?;
 //! }
 //!
-//! // A read sees everything that was answered before it began.
+//! // A linearizable read sees at least every write that completed before it started.
 //! server.read(Time(0), ReadKind::Index)?;
-//! assert_eq!(work(&mut server, &mut disk, &mut words), [3]);
+//! assert_eq!(drive(&mut server, &mut disk, &mut words), [3]);
 //!
-//! // The state machine is on the disk now: the log forgets what it covers.
+//! // After you save a snapshot, the server compacts the entries that it covers.
 //! server.snapshot_taken(server.last_applied(), words.len() as u64)?;
 //! server.propose(Time(0), b"b".to_vec())?;
-//! work(&mut server, &mut disk, &mut words);
+//! drive(&mut server, &mut disk, &mut words);
 //! assert_eq!(disk.entries.len(), 1);
 //!
-//! // After a crash the snapshot comes back first, and then what was committed since,
-//! // as soon as there is a leader who knows. Each start has a seed of its own.
+//! // Crash, then restart with a new seed. The snapshot is restored first.
 //! words.clear();
-//! let mut server = Server::new(config, founders, disk.clone(), 2, Time(0))?;
-//! work(&mut server, &mut disk, &mut words);
+//! let mut server = Server::new(config, initial, disk.clone(), 2, Time(0))?;
+//! drive(&mut server, &mut disk, &mut words);
 //! assert_eq!(words.len(), 3);
+//!
+//! // Later entries are applied once a leader establishes that they are committed.
 //! server.campaign(Time(0));
-//! work(&mut server, &mut disk, &mut words);
+//! drive(&mut server, &mut disk, &mut words);
 //! assert_eq!(words.len(), 4);
 //!
-//! // A new server learns first, without a vote, and votes when it has caught up.
+//! // A new server joins as a learner and cannot become a voter until it has caught up.
 //! let new = ServerId(2);
 //! server.change_configuration(Time(0), Change::AddLearner(new))?;
-//! work(&mut server, &mut disk, &mut words);
+//! drive(&mut server, &mut disk, &mut words);
 //! let refused = server.change_configuration(Time(0), Change::AddVoter(new));
 //! assert!(matches!(refused, Err(ChangeRefusal::NotCaughtUp { .. })));
 //! # Ok::<(), Box<dyn core::error::Error>>(())
 //! ```
 //!
-//! Server 2 starts with [`Configuration::joining`], which knows of nobody: the leader
-//! will tell it.
+//! To finish adding server 2, start it with [`Configuration::joining`]. It receives the real
+//! configuration from the leader.
 //!
-//! # What the caller must see to
+//! # Your responsibilities
 //!
-//! - **Storage.** What the disk has to hold is [`Saved`]; [`storage::check`] tests yours.
-//! - **Names are for ever.** A server whose disk was lost gets a new name: see [`Saved`].
-//! - **A quorum must survive.** When it did not, [`Saved::force_members`] is the last resort.
-//! - **A write names its entries.** [Read them](Server::entries_of) before the server is given
-//!   anything else.
-//! - **Writes reach the disk in order**, and a crash may cut the last one short: see [`Write`].
-//! - **A write that failed** will never be durable. Stop the server, and start it from its disk.
-//! - **An answer waits for its entry.** [`Server::propose`] says where a command will stand; it has
-//!   happened when [`Output::Apply`] brings that index with that term. When the server no longer
-//!   leads that term, this may never come: let the client ask again. It may have succeeded before,
-//!   so let commands carry a name that the state machine remembers.
-//! - **Memory.** The log is kept in memory as far as no snapshot covers it; [`Server::unload`] lets
-//!   large commands stay on the disk alone.
-//! - **A removed server** may stop when [`Server::was_removed`] says so, or whoever removed it.
+//! Raft's guarantees hold only if your application follows these rules.
 //!
-//! # Features
+//! - **Persist every write, in order.** A crash may leave a prefix of a [`Write`] on disk, but
+//!   never a later part without the earlier ones. [`Saved`] describes the state to recover, and
+//!   [`storage::check`] tests your implementation.
+//! - **Copy a write's entries immediately.** A write refers to entries by index, so call
+//!   [`Server::entries_of`] before you pass the server another input.
+//! - **Stop if a write fails.** Restart the server from the state on its disk.
+//! - **Never reuse a server ID.** A server that has lost its disk must rejoin under a new ID. See
+//!   [`Saved`].
+//! - **Respond to a client only after its entry is applied.** [`Server::propose`] returns an index
+//!   and a term. The command has succeeded when [`Output::Apply`] covers an entry with both. If the
+//!   server loses leadership first, that may never happen, so tell the client to retry.
+//! - **Deduplicate retries.** The first attempt may have been committed after all. Give each
+//!   command a unique ID that the state machine remembers.
 //!
-//! None is on by default.
+//! # Operating a cluster
 //!
-//! - `serde`: whatever travels or is stored can be written and read in any format. What is read
-//!   passes the checks of the constructors.
-//! - `ablation`: rules of Raft can be switched off, for tests and lessons. Whoever does so has
-//!   something to say to every refusal and note: with it, their enums are exhaustive.
+//! - **Memory.** The log stays in memory until a snapshot compacts it. [`Server::unload`] can evict
+//!   large commands earlier.
+//! - **Removing a server.** Shut the server down once [`Server::was_removed`] returns `true`, or
+//!   once you know that its removal is committed.
+//! - **Disaster recovery.** If a quorum is permanently lost, [`Saved::force_members`] is the last
+//!   resort.
+//! - **Logging and metrics.** Implement [`Observer`] to receive each decision that a server makes,
+//!   along with its reason.
+//!
+//! # Feature flags
+//!
+//! No features are enabled by default.
+//!
+//! - `serde`: implements `Serialize` and `Deserialize` for messages and persistent state.
+//!   Deserialized configurations are validated in the same way as constructed ones.
+//! - `ablation`: lets you disable individual Raft [rules](Rule), for testing and teaching. It also
+//!   makes the note and refusal enums exhaustive, so that such tools can match on every variant. Do
+//!   not enable it in production.
+//!
+//! [Raft]: https://raft.github.io/
+//! [paper]: https://raft.github.io/raft.pdf
+//! [dissertation]: https://github.com/ongardie/dissertation
 
 #![no_std]
 #![cfg_attr(

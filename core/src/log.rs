@@ -1,5 +1,8 @@
-//! The log in memory: entries, their terms, and how two logs are searched for
-//! the place where they part. What of it is durable is `durability`'s business.
+//! The in-memory Raft log.
+//!
+//! Entries are stored in fixed-size, reference-counted chunks followed by an unshared tail, which
+//! makes both cloning and appending cheap. The log does not track which entries are durable;
+//! `Durability` does.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -9,21 +12,24 @@ use crate::refusal::RestoreError;
 use crate::snapshot::Snapshot;
 use crate::types::{Index, Position, Term};
 
-/// Entries per chunk. Whole chunks are shared between clones of a log, so that a copy
-/// of a server costs a few pointers and not its history.
+/// Number of entries per chunk. Clones of a log share their full chunks, so cloning a server does
+/// not copy its history.
 const CHUNK_ENTRIES: usize = 64;
 
-/// The entries of one server, without gaps and with terms that never decrease.
-/// It starts at index 1, or where a snapshot took over what came before.
+/// A server's in-memory log.
+///
+/// Indexes are contiguous and terms never decrease. The log starts at index 1, or just after the
+/// last compacted entry.
 #[derive(Clone, Debug)]
 pub struct Log<C> {
     chunks: Vec<Arc<Vec<Entry<C>>>>,
-    /// What comes after the whole chunks, at most one chunk's entries: the log's own, so
-    /// that appending one asks nobody whether it is shared.
+    /// Entries after the last full chunk, at most `CHUNK_ENTRIES`. The tail is not shared, so
+    /// appending needs no reference count check.
     rest: Vec<Entry<C>>,
-    /// The index before the first entry of the first chunk, or of the rest.
+    /// Index before the first stored entry. It can be lower than `base`, because compaction frees
+    /// only whole chunks.
     origin: Index,
-    /// The entry before the first one that is here.
+    /// Position of the last compacted entry.
     base: Position,
     last: Position,
 }
@@ -35,7 +41,7 @@ impl<C> Default for Log<C> {
 }
 
 impl<C> Log<C> {
-    /// An empty log that goes on after this entry.
+    /// Creates an empty log whose first entry will follow `base`.
     pub(crate) fn starting_after(base: Position) -> Log<C> {
         Log {
             chunks: Vec::new(),
@@ -46,28 +52,30 @@ impl<C> Log<C> {
         }
     }
 
-    /// The last entry's term and index; zeros when there never was one.
+    /// Returns the position of the last entry, or [`Log::base`] if the log is empty.
     pub fn last(&self) -> Position {
         self.last
     }
 
-    /// The entry before the first one that is still here; zeros for a log that
-    /// is whole. What it covers is committed, and in a snapshot.
+    /// Returns the position of the last compacted entry, or term and index zero if nothing has been
+    /// compacted.
+    ///
+    /// All entries up to this position are committed and covered by a snapshot.
     pub fn base(&self) -> Position {
         self.base
     }
 
-    /// How many entries are here.
+    /// Returns the number of entries, excluding compacted ones.
     pub fn len(&self) -> u64 {
         self.last.index.0.saturating_sub(self.base.index.0)
     }
 
-    /// Whether no entry is here.
+    /// Returns whether the log has no entries, excluding compacted ones.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The entry at this index, if it is here.
+    /// Returns the entry at `index`, or `None` if it is compacted or past the end.
     pub fn get(&self, index: Index) -> Option<&Entry<C>> {
         if index <= self.base.index || index > self.last.index {
             return None;
@@ -76,23 +84,22 @@ impl<C> Log<C> {
         self.chunk(chunk).get(place)
     }
 
-    /// A chunk, or the rest after them.
+    /// Returns the given chunk, or the tail if `chunk` is past the last full one.
     #[inline]
     fn chunk(&self, chunk: usize) -> &[Entry<C>] {
         self.chunks.get(chunk).map_or(&self.rest, |whole| &**whole)
     }
 
-    /// Where the entry after an index lives, if it is here: its chunk and its
-    /// place in there.
+    /// Returns the chunk number and the offset within it of the entry that follows `before`.
     fn locate_after(&self, before: Index) -> (usize, usize) {
         let offset = before.0.saturating_sub(self.origin.0) as usize;
         (offset / CHUNK_ENTRIES, offset % CHUNK_ENTRIES)
     }
 
-    /// The term at this index, if it is known: of each entry that is here, and
-    /// of the one before. Index 0, the place before the first entry, has term 0
-    /// in every log, which is what makes the consistency check of the first
-    /// entry succeed.
+    /// Returns the term at `index`, or `None` if `index` is before [`Log::base`] or past the end.
+    ///
+    /// In an uncompacted log, index 0 has term 0, so the consistency check for the first entry
+    /// succeeds.
     pub fn term_at(&self, index: Index) -> Option<Term> {
         for known in [self.last, self.base] {
             if index == known.index {
@@ -102,13 +109,16 @@ impl<C> Log<C> {
         self.get(index).map(|entry| entry.term)
     }
 
-    /// Whether this log has that entry. What a snapshot covers is committed,
-    /// so that every later leader has it too.
+    /// Returns whether the log has an entry with this term and index.
+    ///
+    /// Any position before [`Log::base`] counts as present: compacted entries are committed, so
+    /// they match the log of every later leader.
     pub fn contains(&self, position: Position) -> bool {
         position.index < self.base.index || self.term_at(position.index) == Some(position.term)
     }
 
-    /// The entries from `first` to `last`, both included, as far as they are here.
+    /// Iterates over the entries from `first` to `last` inclusive, skipping indexes that are not in
+    /// the log.
     pub fn range(&self, first: Index, last: Index) -> Range<'_, C> {
         let before = first.previous().max(self.base.index);
         let last = last.min(self.last.index);
@@ -123,24 +133,23 @@ impl<C> Log<C> {
         }
     }
 
-    /// The last place at or before `index` whose term is at most `term`, or the
-    /// base when that place is before it.
+    /// Returns the last position at or before `index` whose term is at most `term`, or
+    /// [`Log::base`] if the log has no such entry.
     ///
-    /// This is how both sides skip a whole term per refused AppendEntries
-    /// (§5.3, the last paragraph): what lies above cannot be shared by a log
-    /// that has `term` at `index`.
+    /// Entries after that position cannot match a log that has `term` at `index`. Leader and
+    /// follower both use this to skip a whole term for each rejected AppendEntries (§5.3, last
+    /// paragraph).
     pub fn last_at_most(&self, index: Index, term: Term) -> Position {
         let (mut low, mut high) = (self.base.index.0, index.min(self.last.index).0);
-        // Mostly the last one that comes into question is the one.
+        // Fast path: the highest candidate usually qualifies.
         if let Some(at_high) = self.term_at(Index(high)).filter(|&t| t <= term) {
             return Position {
                 term: at_high,
                 index: Index(high),
             };
         }
-        // Terms never decrease along the log. Invariant: the term at `low` is
-        // at most `term`, or it is the base; everything above `high` is out of
-        // the question.
+        // Binary search, since terms never decrease. Invariant: `low` is the base or has a term of
+        // at most `term`, and no index above `high` qualifies.
         while low < high {
             let middle = high.saturating_sub(high.saturating_sub(low) / 2);
             if self.term_at(Index(middle)).is_some_and(|t| t <= term) {
@@ -157,7 +166,7 @@ impl<C> Log<C> {
     }
 }
 
-/// The entries between two indexes, in order.
+/// An iterator over log entries in index order, returned by [`Log::range`].
 #[derive(Clone, Debug)]
 pub struct Range<'a, C> {
     entries: core::slice::Iter<'a, Entry<C>>,
@@ -184,7 +193,7 @@ impl<'a, C> Iterator for Range<'a, C> {
         }
     }
 
-    /// Exact: what collects a range asks for its room once.
+    /// Returns the exact length, so that collecting allocates only once.
     #[inline]
     fn size_hint(&self) -> (usize, Option<usize>) {
         let left = usize::try_from(self.left).unwrap_or(usize::MAX);
@@ -193,10 +202,10 @@ impl<'a, C> Iterator for Range<'a, C> {
 }
 
 impl<C: Clone> Log<C> {
-    /// Rebuilds a log from what a disk returned: the one recovery function. A
-    /// crash may have come between any two writes; whatever it left behind of a
-    /// correct server's disk is accepted and put in order. Without all rules, terms
-    /// may be in any order.
+    /// Rebuilds the log from a recovered snapshot and entries.
+    ///
+    /// Accepts any state that a crash can leave on a correct server's disk. If
+    /// `raft_guarantees_hold` is `false`, terms are allowed to decrease.
     pub(crate) fn restore(
         snapshot: Option<&Snapshot>,
         entries: Vec<Entry<C>>,
@@ -207,9 +216,9 @@ impl<C: Clone> Log<C> {
         if first > covered.index.next() {
             return Err(RestoreError::Gap { at: first });
         }
-        // The term before the first entry is known only where the log, or what
-        // followed the snapshot, began. Otherwise the first entry itself becomes
-        // the base: the snapshot covers it anyway.
+        // The term before the first entry is known only if the entries start at index 1 or directly
+        // after the snapshot. Otherwise, use the first entry as the base, since the snapshot covers
+        // it.
         let mut entries = entries.into_iter();
         let base = if first == Index(1) {
             Position::default()
@@ -229,20 +238,20 @@ impl<C: Clone> Log<C> {
             log.push(entry);
         }
         if !log.contains(covered) {
-            // A snapshot was installed over a log that ends before it or that
-            // has other entries: these are not what was committed.
+            // The snapshot was installed over a log that is shorter or conflicts with it, so the
+            // recovered entries are stale.
             log = Log::starting_after(covered);
         }
         Ok(log)
     }
 
-    /// Whether it was, in part, a witness's.
+    /// Returns whether any entry is a witness's placeholder for a command.
     pub(crate) fn lacks_commands(&self) -> bool {
         let mut entries = self.range(Index(1), self.last.index);
         entries.any(Entry::is_omitted)
     }
 
-    /// Forgets the entries up to this one. They are in a snapshot.
+    /// Discards the entries up to and including `to`, which a snapshot must cover.
     pub(crate) fn compact(&mut self, to: Index) {
         let to = to.min(self.last.index);
         let Some(term) = self.term_at(to) else {
@@ -260,7 +269,7 @@ impl<C: Clone> Log<C> {
         }
     }
 
-    /// Appends entries that follow the last one, as one chunk after the other.
+    /// Appends entries that directly follow the last one, filling one chunk at a time.
     pub(crate) fn extend(&mut self, entries: Vec<Entry<C>>) {
         let mut entries = entries.into_iter();
         while let Some(entry) = entries.next() {
@@ -276,7 +285,7 @@ impl<C: Clone> Log<C> {
         }
     }
 
-    /// Appends the entry that follows the last one.
+    /// Appends an entry that directly follows the last one.
     #[inline]
     pub(crate) fn push(&mut self, entry: Entry<C>) {
         debug_assert_eq!(entry.index, self.last.index.next(), "the log has no gaps");
@@ -287,14 +296,14 @@ impl<C: Clone> Log<C> {
         self.rest.push(entry);
     }
 
-    /// The entries after the last whole chunk become one.
+    /// Turns the full tail into a shared chunk.
     #[cold]
     fn share_rest(&mut self) {
         let whole = core::mem::replace(&mut self.rest, Vec::with_capacity(CHUNK_ENTRIES));
         self.chunks.push(Arc::new(whole));
     }
 
-    /// The command at this index, to be changed.
+    /// Returns the command at `index` mutably, copying its chunk first if it is shared.
     pub(crate) fn command_mut(&mut self, index: Index) -> Option<&mut C> {
         if index <= self.base.index {
             return None;
@@ -310,7 +319,7 @@ impl<C: Clone> Log<C> {
         }
     }
 
-    /// Removes the entry at `first` and all that follow it.
+    /// Removes the entry at `first` and all entries after it.
     pub(crate) fn truncate_from(&mut self, first: Index) {
         if first > self.last.index || first <= self.base.index {
             return;
@@ -394,7 +403,7 @@ mod tests {
                 assert_eq!(log.len(), length - to);
                 assert_eq!(terms(&log), all[to as usize..], "{length} entries to {to}");
                 assert_eq!(log.get(Index(to)), None);
-                // It goes on as before, and can be cut back to its base.
+                // The compacted log can still be truncated to its base and appended to.
                 let mut shorter = log.clone();
                 shorter.truncate_from(Index(to + 1));
                 assert_eq!(shorter.last(), log.base());

@@ -1,7 +1,9 @@
-//! Changes of the configuration (§6; dissertation, chapter 4).
+//! Membership changes, one server at a time or by joint consensus (§6; dissertation, chapter 4).
 //!
-//! A configuration counts from the moment its entry is in the log, committed or
-//! not, and the one before counts again when the entry is removed.
+//! A server uses a configuration as soon as its entry is in the log, whether or not it is
+//! committed. If that entry is truncated, the server falls back to the previous configuration. An
+//! uncommitted configuration can therefore still be undone, so the leader keeps replicating to the
+//! members of every *active* configuration: the last committed one and all later ones.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -17,10 +19,10 @@ use crate::rule::Rule;
 use crate::server::Server;
 use crate::types::{Index, Position, ServerId};
 
-/// The configurations of a log, in order.
+/// The configurations in a log, with their indexes, in log order.
 #[derive(Clone, Debug)]
 pub(crate) struct Configurations {
-    /// What counted before the first entry that is here, and from where on.
+    /// The configuration in effect before `entries`, and the index from which it applies.
     base: (Index, Arc<Configuration>),
     entries: Vec<(Index, Arc<Configuration>)>,
 }
@@ -40,33 +42,35 @@ impl Configurations {
         self.entries.last().unwrap_or(&self.base)
     }
 
-    /// The one that counts at this entry.
+    /// Returns the configuration in effect at `index`.
     pub(crate) fn at(&self, index: Index) -> &Arc<Configuration> {
         let before = self.entries.iter().rev().find(|(at, _)| *at <= index);
         &before.unwrap_or(&self.base).1
     }
 
-    /// The one that is committed, and those after it.
+    /// Iterates over the active configurations: the last committed one and all later ones.
     pub(crate) fn governing(&self, commit: Index) -> impl Iterator<Item = &Arc<Configuration>> {
         let later = self.entries.iter().filter(move |(at, _)| *at > commit);
         core::iter::once(self.at(commit)).chain(later.map(|(_, configuration)| configuration))
     }
 
-    /// Whether one of those that are known has this server.
+    /// Returns whether any known configuration includes the server.
     fn ever_had(&self, id: ServerId) -> bool {
         let entries = self.entries.iter().map(|(_, configuration)| configuration);
         let mut all = core::iter::once(&self.base.1).chain(entries);
         all.any(|configuration| configuration.contains(id))
     }
 
-    /// Whether this server keeps no commands in any of those. A witness that is being
-    /// removed votes until that is committed, and must not be ahead of all who can lead.
+    /// Returns whether the server is a witness in any active configuration.
+    ///
+    /// A witness that is being removed still votes until its removal is committed, so its log must
+    /// not get ahead of every server that can lead.
     pub(crate) fn is_witness(&self, commit: Index, id: ServerId) -> bool {
         self.governing(commit)
             .any(|configuration| configuration.is_witness(id))
     }
 
-    /// Whether any of those has witnesses.
+    /// Returns whether any active configuration has a witness.
     #[inline]
     pub(crate) fn has_witnesses(&self, commit: Index) -> bool {
         let never = self.entries.is_empty() && !self.base.1.has_witnesses();
@@ -78,8 +82,8 @@ impl Configurations {
         self.governing(commit).any(|it| it.has_witnesses())
     }
 
-    /// Everybody but this one who takes part in those, in ascending order. To whom nobody
-    /// listens, nobody speaks.
+    /// Returns the members of all active configurations in ascending order, excluding `me` and
+    /// locked-out servers.
     pub(crate) fn others(&self, commit: Index, me: ServerId) -> Vec<ServerId> {
         let latest = &self.latest().1;
         let mut others = Vec::new();
@@ -94,7 +98,7 @@ impl Configurations {
         self.entries.push((index, configuration));
     }
 
-    /// Says whether one was removed.
+    /// Removes the configurations at or after `first` and returns whether there were any.
     pub(crate) fn truncate_from(&mut self, first: Index) -> bool {
         let before = self.entries.len();
         self.entries.retain(|(index, _)| *index < first);
@@ -109,8 +113,8 @@ impl Configurations {
         }
     }
 
-    /// Goes on after this entry, and keeps what is no longer in the log. None
-    /// of Raft's servers does so.
+    /// Moves the base to `index` but keeps the configurations of the discarded log. Used only when
+    /// a rule is disabled.
     pub(crate) fn rebase(&mut self, index: Index) {
         self.base.0 = index;
     }
@@ -121,42 +125,44 @@ impl Configurations {
     }
 }
 
-/// A change of the configuration.
+/// A membership change, for [`Server::change_configuration`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum Change {
-    /// One more voter, or a learner becomes one. A server that was a witness and
-    /// has not lost its disk since neither campaigns nor serves reads before a
-    /// snapshot has brought it the commands that it lacks; the last voter that has
-    /// all commands cannot be removed.
+    /// Adds a voter, or promotes a learner.
+    ///
+    /// A former witness that is added back with its old disk cannot campaign or serve reads until a
+    /// snapshot supplies the commands that it lacks. The last voter that has all commands cannot be
+    /// removed.
     AddVoter(ServerId),
-    /// One more learner, or a voter becomes one.
+    /// Adds a learner, or demotes a voter.
     AddLearner(ServerId),
-    /// One more voter, which keeps no commands.
+    /// Adds a witness: a voter that stores entries without their commands.
     AddWitness(ServerId),
-    /// One server less.
+    /// Removes a server.
     Remove(ServerId),
-    /// Quorums of other sizes.
+    /// Changes the quorum sizes.
     SetQuorums(Quorums),
-    /// Where this server is to be reached, or any other word with it: see
-    /// [`Members::with_address`]. Say it before the server is added, so that whoever
-    /// leads can reach it. It goes with the server, which is still told that it was removed:
-    /// remember it for so long.
+    /// Sets a server's [address](Members::with_address).
+    ///
+    /// Set the address before you add the server, so that any leader can reach it. Removing a
+    /// server also removes its address, but the leader still sends it messages to announce the
+    /// removal, so cache the address until then.
     SetAddress(ServerId, Arc<str>),
-    /// These members instead of the present ones, however many differ: by joint
-    /// consensus (§6).
+    /// Replaces any number of members at once, using joint consensus (§6).
     Replace {
         /// The new members.
         members: Members,
-        /// How the joint configuration ends.
+        /// Policy for leaving the joint configuration.
         leave: Leave,
     },
-    /// End a joint configuration that waits to be told.
+    /// Leaves a joint configuration that was entered with [`Leave::OnRequest`].
     Leave,
 }
 
-/// What a change does to the configuration, apart from the state of the server.
+/// Computes the configuration that results from `change`, with the checks that do not depend on
+/// server state.
 pub(crate) fn changed(
     current: &Configuration,
     change: Change,
@@ -210,7 +216,7 @@ pub(crate) fn changed(
     }
 }
 
-/// The members after a change of one server (dissertation 4.1).
+/// Computes the members after a change that does not use joint consensus (dissertation 4.1).
 fn one_step(members: &Members, change: &Change) -> Result<Members, ChangeRefusal> {
     let without = |list: &[ServerId], id: ServerId| -> Vec<ServerId> {
         list.iter().copied().filter(|&other| other != id).collect()
@@ -247,7 +253,8 @@ fn one_step(members: &Members, change: &Change) -> Result<Members, ChangeRefusal
     if before == (&voters[..], &learners[..], &witnesses[..]) {
         return Err(ChangeRefusal::NoEffect);
     }
-    // Sizes that were set by hand belong to the number of voters they were set for.
+    // Reset the quorums to majorities: custom sizes are valid only for the voter count that they
+    // were set for.
     let next = Members::new(voters)
         .and_then(|next| next.with_learners(learners))
         .and_then(|next| next.with_witnesses(witnesses));
@@ -256,8 +263,15 @@ fn one_step(members: &Members, change: &Change) -> Result<Members, ChangeRefusal
 }
 
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Changes who takes part. The answer is where the change stands in the log;
-    /// it counts at once, and is certain when that entry is committed.
+    /// Proposes a membership change and returns the position of its log entry.
+    ///
+    /// The new configuration takes effect immediately, but it is final only once that entry is
+    /// committed.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`ChangeRefusal`] if this server is not the leader, if another change is in
+    /// progress, or if the change is unsafe or has no effect.
     pub fn change_configuration(
         &mut self,
         now: crate::Time,
@@ -278,14 +292,14 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(position)
     }
 
-    /// Why no change, or not this one, can be made now.
+    /// Returns the reason why `change` cannot be made in the server's current state, if any.
     fn change_refusal(&self, change: &Change) -> Option<ChangeRefusal> {
         let RoleState::Leader(leader) = &self.role else {
             let leader = self.leader();
             return Some(ChangeRefusal::NotLeader { leader });
         };
-        // The correction of July 2015: until an entry of its own term is
-        // committed, a leader may not know of a change that another one began.
+        // Ongaro's correction of July 2015: until the leader has committed an entry from its own
+        // term, it may be unaware of a change that an earlier leader started.
         if self.commit < leader.first && self.config.keeps(Rule::ChangeInOwnTerm) {
             return Some(ChangeRefusal::NothingCommittedYet {
                 first: leader.first,
@@ -321,29 +335,31 @@ impl<C: Command, O: Observer> Server<C, O> {
         })
     }
 
-    /// As leader: whether one of these voters can lead them. Who once was a
-    /// witness says so in its answers; who has not answered yet has the doubt.
+    /// Returns whether any voter in `members` could become leader.
+    ///
+    /// Former witnesses report their missing commands in replies. A server that has not replied yet
+    /// is assumed to have all commands.
     fn somebody_can_lead(&self, members: &Members) -> bool {
         let lacks = |id| self.progress_of(id).is_some_and(Progress::lacks_commands);
         let mut voters = members.voters().iter();
         voters.any(|id| !members.witnesses().contains(id) && !lacks(*id))
     }
 
-    /// An entry with a configuration is in the log: it counts.
+    /// Puts a newly appended configuration into effect.
     pub(crate) fn configuration_appended(&mut self, index: Index, next: &Arc<Configuration>) {
         self.configurations.push(index, Arc::clone(next));
         self.note(Note::ConfigurationAppended { index });
         self.configuration_changed();
     }
 
-    /// Whoever takes part now gets the log; who may campaign may have changed.
+    /// Recomputes whether this server may campaign and, on a leader, the set of followers.
     pub(crate) fn configuration_changed(&mut self) {
         let me = self.config.id;
         let votes = |configuration: &Arc<Configuration>| {
             configuration.is_voter(me) && !configuration.is_witness(me) && !self.lacks_commands
         };
-        // A server that is being removed still campaigns: before the change is
-        // committed it may be the only one who can win (dissertation 4.2.2).
+        // A server that is being removed still campaigns, because it may be the only one that can
+        // win until the change is committed (dissertation 4.2.2).
         let has_vote = if self.config.keeps(Rule::RemovedCampaigns) {
             let elsewhere = self.counted_as_voter && !self.lacks_commands;
             elsewhere || self.configurations.governing(self.commit).any(votes)
@@ -365,10 +381,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// If a learner refuses its vote to an older log, the candidate has an entry that makes it a
-    /// voter, which may never be committed. Then the candidate may need this vote, and whoever
-    /// lacks that entry needs the candidate's: only this server can win. A candidate that has
-    /// nothing which this server lacks has no such entry, and is late.
+    /// Lets a learner campaign if it has just refused a candidate that considers it a voter.
+    ///
+    /// Such a candidate has an older log, with an entry that promotes the learner and may never be
+    /// committed. The candidate may need the learner's vote, while servers without that entry need
+    /// the candidate's, so the learner may be the only server that can win. This does not apply if
+    /// the candidate's log is a prefix of ours: it then has no such entry and is merely behind.
     pub(crate) fn consider_campaigning(&mut self, refusal: Option<VoteRefusal>) {
         let Some(VoteRefusal::LogBehind { candidate, .. }) = refusal else {
             return;
@@ -385,7 +403,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Somebody leads, so this server need not.
+    /// Stops a learner from campaigning once there is a leader.
     pub(crate) fn somebody_leads(&mut self) {
         if self.counted_as_voter {
             self.counted_as_voter = false;
@@ -393,20 +411,22 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Whether it leads and should not, and has committed what the others need to go on.
+    /// Returns whether this leader is ineligible under `latest` and has committed the entry that
+    /// the others need in order to take over.
     fn may_stop_leading(&self, latest: &Configuration) -> bool {
         matches!(&self.role, RoleState::Leader(leader) if self.commit >= leader.first)
             && !self.leads_in(latest)
     }
 
-    /// Whether a leader is one in this configuration, too: it has a vote, and is no witness.
+    /// Returns whether this server is eligible to lead under `configuration`: a voter but not a
+    /// witness.
     fn leads_in(&self, configuration: &Configuration) -> bool {
         let me = self.config.id;
         configuration.is_voter(me) && !configuration.is_witness(me)
     }
 
-    /// The commitIndex moved, or a transfer ended: a configuration may be
-    /// certain now, and what waited for that happens.
+    /// Runs any actions that were waiting for the latest configuration to be committed. Called when
+    /// the commit index advances or a leadership transfer ends.
     #[inline(always)]
     pub(crate) fn configuration_settled(&mut self) {
         let (index, latest) = self.configurations.latest();
@@ -422,7 +442,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if is_new {
             self.settled = index;
             self.note(Note::ConfigurationCommitted { index });
-            // Those who are out of it hear of that, and then nothing more.
+            // Send the commit index to removed servers before dropping them as followers.
             if self.is_leader() {
                 self.send_heartbeats();
                 self.replicate();
@@ -438,7 +458,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 self.append_own(Payload::Configuration(Arc::new(next)));
             }
         } else if !self.leads_in(latest) {
-            // Dissertation 4.2.2: its work is done when the change is committed.
+            // Dissertation 4.2.2: a removed leader steps down once the change is committed.
             self.become_follower(
                 None,
                 if is_new && !latest.is_voter(self.config.id) {
@@ -452,25 +472,31 @@ impl<C: Command, O: Observer> Server<C, O> {
 }
 
 impl<C, O> Server<C, O> {
-    /// Who decides: the configuration that is latest in the log, committed or not.
+    /// Returns the configuration in use: the latest one in the log, whether or not it is committed.
     pub fn configuration(&self) -> &Configuration {
         &self.configurations.latest().1
     }
 
-    /// Whether this server was a member and is none any more, for certain: it may be
-    /// stopped for good. Ask after each [`Output::Apply`](crate::Output::Apply).
+    /// Returns whether this server knows that its removal is committed, so that it can be shut down
+    /// permanently.
     ///
-    /// It may never hear of its removal, when the leader's last message is lost: whoever
-    /// asked for it knows when the change is committed, and can stop the server then. One
-    /// that is added again with the disk that it had says yes until it hears of that. Remember
-    /// the answer: a server that starts from a snapshot in which it has no part says no.
+    /// Check this after each [`Output::Apply`](crate::Output::Apply), and note these limitations:
+    ///
+    /// - If the leader's last message is lost, the server never learns of its removal. The
+    ///   requester can shut it down instead, once the change is committed.
+    /// - A server that is added back with its old disk returns `true` until it learns of the
+    ///   addition.
+    /// - A server that restarts from a snapshot that does not include it returns `false`, so
+    ///   persist the result if you need it later.
     pub fn was_removed(&self) -> bool {
         let (index, latest) = self.configurations.latest();
         self.belonged && *index <= self.commit && !latest.contains(self.config.id)
     }
 
-    /// Where that configuration stands in the log, or where the snapshot ends that
-    /// told of it; 0 for the one it started with.
+    /// Returns the log index of [`Server::configuration`].
+    ///
+    /// For a configuration that came from a snapshot, this is the snapshot's last index. For the
+    /// initial configuration, it is 0.
     pub fn configuration_index(&self) -> Index {
         self.configurations.latest().0
     }

@@ -1,5 +1,5 @@
-//! What servers say to each other (Figure 2 of the paper, and what the
-//! dissertation adds).
+//! Messages between servers: the RPCs from Figure 2 of the paper and the extensions from the
+//! dissertation. Requests and replies are separate one-way messages.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -9,24 +9,27 @@ use crate::entry::Entry;
 use crate::snapshot::Snapshot;
 use crate::types::{Index, Position, ReadId, Round, ServerId, Term};
 
-/// A message between two servers. The network may lose, delay, repeat and
-/// reorder messages; it must not invent or change them.
+/// A message between two servers.
+///
+/// The network may lose, delay, duplicate and reorder messages, but it must not forge or corrupt
+/// them.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Message<C> {
     /// The sender.
     pub from: ServerId,
-    /// The receiver.
+    /// The recipient.
     pub to: ServerId,
     /// The sender's current term.
     pub term: Term,
-    /// What is said.
+    /// The request or reply.
     pub body: Body<C>,
 }
 
 impl<C> Message<C> {
-    /// The same with a part of a snapshot: see
-    /// [`Output::SendSnapshot`](crate::Output::SendSnapshot). Other messages have none.
+    /// Attaches a snapshot chunk, as requested by
+    /// [`Output::SendSnapshot`](crate::Output::SendSnapshot). Messages other than InstallSnapshot
+    /// are returned unchanged.
     #[must_use]
     pub fn with_data(mut self, part: Vec<u8>) -> Message<C> {
         if let Body::InstallSnapshot { data, .. } = &mut self.body {
@@ -36,120 +39,120 @@ impl<C> Message<C> {
     }
 }
 
-/// What a message says.
+/// The request or reply that a [`Message`] carries.
 #[derive(Clone, PartialEq, Eq, Debug)]
-// Messages are moved often, and faster when they consist of whole words.
+// Messages are moved often, and a word-sized tag makes those moves faster.
 #[repr(usize)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Body<C> {
-    /// A server asks whether it would get a vote (dissertation 9.6). Nothing is
-    /// promised by the answer.
+    /// Asks whether the recipient would grant its vote (dissertation 9.6). The reply is not
+    /// binding.
     RequestPreVote {
-        /// The term in which it would ask.
+        /// The term in which the sender would campaign.
         term: Term,
-        /// The end of its log.
+        /// Position of the sender's last log entry.
         last: Position,
-        /// Its priority.
+        /// The sender's election priority.
         priority: u64,
     },
-    /// The answer to RequestPreVote.
+    /// The reply to RequestPreVote.
     RequestPreVoteReply {
-        /// The term that was asked about.
+        /// The proposed term from the request.
         term: Term,
-        /// Whether there would be a vote.
+        /// Whether the sender would grant its vote.
         granted: bool,
     },
-    /// A candidate asks for a vote (§5.2).
+    /// A candidate's request for a vote (§5.2).
     RequestVote {
-        /// The end of the candidate's log (§5.4.1).
+        /// Position of the candidate's last log entry (§5.4.1).
         last: Position,
-        /// The candidate's priority.
+        /// The candidate's election priority.
         priority: u64,
-        /// The leader itself asked for this election: its being alive is no
-        /// reason to refuse (dissertation 3.10).
+        /// Whether the election is part of a leadership transfer, which overrides leader stickiness
+        /// (dissertation 3.10).
         transfer: bool,
     },
-    /// The answer to RequestVote.
+    /// The reply to RequestVote.
     RequestVoteReply {
-        /// Whether the candidate received the vote.
+        /// Whether the vote was granted.
         granted: bool,
     },
-    /// A leader replicates entries, or sends none as a heartbeat (§5.3).
+    /// A leader's request to append entries (§5.3). Without entries, it serves as a heartbeat.
     AppendEntries {
-        /// The entry just before `entries`, which the follower must have.
+        /// Position of the entry that precedes `entries`, which the follower must already have.
         previous: Position,
-        /// The entries that follow it.
+        /// The entries to append.
         entries: Vec<Entry<C>>,
-        /// The leader's commitIndex.
+        /// The leader's commit index.
         commit: Index,
-        /// The leader's round of questions; the answer echoes it.
+        /// The leader's current round, which the reply echoes.
         round: Round,
     },
-    /// The follower has everything up to `match_index`, durably, as the leader
-    /// of this term does.
+    /// A successful reply to AppendEntries: the follower's log is durable and matches the leader's
+    /// up to `match_index`.
     AppendEntriesAccepted {
-        /// The last index that the request verified or brought.
+        /// The last index that the request verified or appended.
         match_index: Index,
-        /// The round of the request.
+        /// The round from the request.
         round: Round,
-        /// The follower is or was a witness: what it has is without some of the
-        /// commands, so that it can neither lead nor answer reads.
+        /// Whether the follower lacks commands because it is or was a witness. Such a follower
+        /// cannot lead or serve reads.
         lacks_commands: bool,
     },
-    /// The follower lacks the entry before those that were sent.
+    /// An unsuccessful reply to AppendEntries: the follower lacks the preceding entry, or the
+    /// request's term is stale.
     AppendEntriesRejected {
-        /// The index that was asked about; it tells an answer to the latest
-        /// probe from an old one.
+        /// Index of the request's `previous` entry, which lets the leader ignore stale rejections.
         probed: Index,
-        /// The last place where the two logs could still agree.
+        /// The last position in the follower's log that could still match the leader's.
         hint: Position,
-        /// The round of the request.
+        /// The round from the request.
         round: Round,
     },
-    /// A leader sends a part of its snapshot (§7).
+    /// One chunk of the leader's snapshot (§7).
     InstallSnapshot {
-        /// What the snapshot covers.
+        /// The snapshot's metadata.
         snapshot: Arc<Snapshot>,
-        /// Where `data` begins in it.
+        /// Byte offset of `data` within the snapshot.
         offset: u64,
-        /// The part.
+        /// The chunk's contents.
         #[cfg_attr(feature = "serde", serde(with = "crate::serial::bytes"))]
         data: Vec<u8>,
-        /// Whether this is the last part.
+        /// Whether this is the last chunk.
         done: bool,
-        /// The leader's round of questions.
+        /// The leader's current round, which the reply echoes.
         round: Round,
     },
-    /// How much of a snapshot the follower has, durably.
+    /// The reply to InstallSnapshot, which reports how much of the snapshot is durable.
     InstallSnapshotReply {
-        /// Which snapshot, by the last entry that it covers.
+        /// The last entry that the snapshot covers, which identifies it.
         last: Position,
-        /// How many bytes have arrived from its beginning on.
+        /// Number of contiguous bytes received from the start of the snapshot.
         received: u64,
-        /// Whether the follower needs no more of it.
+        /// Whether the follower has installed the snapshot or already had its entries.
         installed: bool,
-        /// The round of the request.
+        /// The round from the request.
         round: Round,
     },
-    /// A leader asks a follower to start an election at once (dissertation 3.10).
+    /// A leader's request that the recipient start an election immediately (dissertation 3.10).
     TimeoutNow,
-    /// A follower asks the leader up to where it must have applied before it may
-    /// answer a read (dissertation 6.4).
+    /// A follower's request for the index that it must apply before it can serve a read
+    /// (dissertation 6.4).
     ReadIndex {
-        /// The follower's name for the read.
+        /// The follower's ID for the read.
         read: ReadId,
     },
-    /// The answer to ReadIndex.
+    /// The reply to ReadIndex.
     ReadIndexReply {
-        /// The follower's name for the read.
+        /// The read ID from the request.
         read: ReadId,
-        /// The index, or nothing: ask again.
+        /// The read index, or `None` if the request was refused.
         index: Option<Index>,
     },
 }
 
 impl<C> Body<C> {
-    /// The paper's name for the message.
+    /// Returns the name of the RPC, such as `"AppendEntries"` or `"AppendEntries reply"`.
     pub fn name(&self) -> &'static str {
         match self {
             Body::RequestPreVote { .. } => "RequestPreVote",
@@ -168,7 +171,7 @@ impl<C> Body<C> {
         }
     }
 
-    /// Whether this answers a question.
+    /// Returns whether this is a reply.
     pub(crate) fn is_answer(&self) -> bool {
         matches!(
             self,
@@ -181,7 +184,7 @@ impl<C> Body<C> {
         )
     }
 
-    /// Whether only a leader says this.
+    /// Returns whether this is a request that only a leader sends.
     pub(crate) fn is_from_leader(&self) -> bool {
         matches!(
             self,
@@ -190,62 +193,63 @@ impl<C> Body<C> {
     }
 }
 
-/// Why a message was not even looked at. The server is as it was before.
+/// An error returned by [`Server::receive`](crate::Server::receive) for an invalid message. The
+/// server's state is unchanged.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum ReceiveError {
-    /// The message is addressed to somebody else.
+    /// The message is addressed to another server.
     NotForMe {
-        /// Whom it is addressed to.
+        /// The intended recipient.
         to: ServerId,
     },
-    /// The message claims to come from this server, or from no server.
+    /// The sender's ID is zero or is this server's own ID.
     ImpossibleSender {
-        /// Whom it claims to come from.
+        /// The claimed sender.
         from: ServerId,
     },
-    /// The sender was [locked out](crate::Members::locked_out).
+    /// The sender is [locked out](crate::Members::locked_out).
     LockedOut {
         /// The sender.
         from: ServerId,
     },
-    /// No candidate and no leader is of term 0.
+    /// The message claims to come from a candidate or leader in term 0.
     ImpossibleTerm {
-        /// The term.
+        /// The message's term.
         term: Term,
     },
-    /// The entries do not follow `previous` one by one, with terms that never
-    /// decrease and never exceed the sender's, or let nobody decide.
+    /// The entries are malformed: their indexes do not follow `previous` contiguously, a term is
+    /// zero, decreases or exceeds the sender's, or a configuration has no members.
     BadEntries {
-        /// The first entry that does not fit.
+        /// Index of the first invalid entry.
         at: Index,
     },
-    /// A second leader appears in a term. Election Safety (§5.2) rules this
-    /// out, so one of them is broken.
+    /// The sender claims to lead a term that already has a leader. This violates Election Safety
+    /// (§5.2), so some server is faulty.
     SecondLeader {
-        /// The other one.
+        /// The second leader.
         from: ServerId,
     },
-    /// Entries that would replace committed ones. Leader Completeness (§5.4)
-    /// rules this out, so the sender is broken, or some disk lost its promises.
+    /// The entries would overwrite committed ones. This violates Leader Completeness (§5.4), so the
+    /// sender is faulty or a disk has lost durable data.
     ConflictsWithCommitted {
-        /// The first committed entry that would change.
+        /// Index of the first conflicting entry.
         at: Index,
     },
-    /// A follower claims entries that this leader does not have.
+    /// A follower acknowledged an index past the end of this leader's log.
     MatchBeyondLog {
-        /// What it claims.
+        /// The acknowledged index.
         match_index: Index,
     },
-    /// A part of a snapshot that does not fit into it, or a snapshot that covers
-    /// nothing or more than its sender can know, or after which nobody decides.
+    /// The chunk does not fit the snapshot's size, or the snapshot's metadata is invalid: for
+    /// example, it covers no entries, has a later term than the sender or has no members.
     BadSnapshot {
-        /// Where the part begins.
+        /// Byte offset of the chunk.
         offset: u64,
     },
     /// The snapshot exceeds `max_snapshot_bytes`.
     SnapshotTooLarge {
-        /// Its size.
+        /// The snapshot's size.
         size_bytes: u64,
     },
 }

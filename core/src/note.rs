@@ -1,451 +1,478 @@
-//! Why a server did what it did, as data.
+//! Structured events that report each decision a server makes, and its reason.
 //!
-//! An [`Observer`] hears of every decision at the moment it is taken. Without
-//! one (the type parameter's default, `()`) none of this is in the compiled code.
+//! An [`Observer`] receives each [`Note`] synchronously. With the default observer, `()`, the
+//! compiler removes this instrumentation.
 
 use crate::read::ReadRefusal;
 use crate::role::Role;
 use crate::types::{Index, Position, ReadId, Round, ServerId, Term, Time};
 
-/// Hears what a server decides, and why.
+/// A callback that receives a server's decisions, for logging, metrics or tracing.
+///
+/// # Examples
+///
+/// ```
+/// use raftworks_core::{Config, Configuration, Note, Observer, Saved, Server, ServerId, Time};
+///
+/// #[derive(Default)]
+/// struct ElectionCounter(u32);
+///
+/// impl Observer for ElectionCounter {
+///     fn note(&mut self, note: Note) {
+///         if matches!(note, Note::ElectionStarted { .. }) {
+///             self.0 += 1;
+///         }
+///     }
+/// }
+///
+/// let voters = Configuration::new([1, 2, 3].map(ServerId).to_vec())?;
+/// let mut server: Server<Vec<u8>, ElectionCounter> =
+///     Server::new(Config::new(ServerId(1)), voters, Saved::default(), 1, Time(0))?;
+/// server.campaign(Time(0));
+/// assert_eq!(server.observer_mut().0, 1);
+/// # Ok::<(), Box<dyn core::error::Error>>(())
+/// ```
 pub trait Observer {
-    /// One decision.
+    /// Handles one decision, at the time the server makes it.
     fn note(&mut self, note: Note);
 }
 
-/// Hears nothing, at no cost.
+/// Discards all notes at no runtime cost.
 impl Observer for () {
     #[inline(always)]
     fn note(&mut self, _: Note) {}
 }
 
-/// One decision of a server, with its reason. Its [`Display`](core::fmt::Display) is a line
-/// for a log, to be put after the name of the server.
+/// A decision that a server made, with its reason.
+///
+/// The [`Display`](core::fmt::Display) implementation produces a log line that is meant to follow
+/// the server's name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum Note {
-    /// It asks for votes in a new term (§5.2).
+    /// The server became a candidate and requested votes (§5.2).
     ElectionStarted {
         /// The new term.
         term: Term,
-        /// What made it.
+        /// The cause of the election.
         reason: ElectionReason,
     },
-    /// It asks whether it would get votes in this term (dissertation 9.6).
+    /// The server started a PreVote round (dissertation 9.6).
     PreElectionStarted {
-        /// The term in which it would ask for votes.
+        /// The term in which the server would campaign.
         term: Term,
-        /// What made it.
+        /// The cause of the PreVote round.
         reason: ElectionReason,
     },
-    /// It would vote for a server that asks (dissertation 9.6).
+    /// The server granted a pre-vote (dissertation 9.6).
     PreVoteGranted {
-        /// Who asks.
+        /// The requesting server.
         candidate: ServerId,
-        /// The term of the vote.
+        /// The proposed term.
         term: Term,
     },
-    /// It would not vote for a server that asks.
+    /// The server refused a pre-vote.
     PreVoteRefused {
-        /// Who asks.
+        /// The requesting server.
         candidate: ServerId,
-        /// The term of the vote.
+        /// The proposed term.
         term: Term,
-        /// Why.
+        /// The reason for the refusal.
         reason: VoteRefusal,
     },
-    /// An answer to its question whether it would get votes.
+    /// The pre-candidate counted a reply or its own pre-vote.
     PreVoteCounted {
-        /// Who answered.
+        /// The server that replied.
         voter: ServerId,
-        /// Whether there would be a vote.
+        /// Whether the pre-vote was granted.
         granted: bool,
-        /// The votes so far.
+        /// Number of pre-votes granted so far.
         votes: u64,
-        /// The votes that win.
+        /// Total number of pre-votes needed to win.
         needed: u64,
     },
-    /// It votes for a candidate (§5.2).
+    /// The server voted for a candidate (§5.2).
     VoteGranted {
         /// The candidate.
         candidate: ServerId,
         /// The term of the vote.
         term: Term,
     },
-    /// It refuses its vote.
+    /// The server refused to vote for a candidate.
     VoteRefused {
         /// The candidate.
         candidate: ServerId,
         /// The candidate's term.
         term: Term,
-        /// Why.
+        /// The reason for the refusal.
         reason: VoteRefusal,
     },
-    /// The candidate counts an answer, or its own vote once that is durable.
+    /// The candidate counted a reply, or its own vote once that became durable.
     VoteCounted {
-        /// Who answered.
+        /// The server that replied.
         voter: ServerId,
-        /// Whether it was a vote.
+        /// Whether the vote was granted.
         granted: bool,
-        /// The votes so far.
+        /// Number of votes granted so far.
         votes: u64,
-        /// The votes that win.
+        /// Total number of votes needed to win.
         needed: u64,
     },
-    /// It won the election (§5.2).
+    /// The server won an election (§5.2).
     LeaderElected {
-        /// Its term.
+        /// The new leader's term.
         term: Term,
-        /// The end of its log before its first own entry.
+        /// Position of its last entry at the time of the election.
         last: Position,
     },
-    /// It learned who leads this term.
+    /// The server learned the leader of the current term.
     LeaderRecognized {
         /// The leader.
         leader: ServerId,
-        /// The term.
+        /// The leader's term.
         term: Term,
     },
-    /// It saw a higher term and adopted it (§5.1).
+    /// The server saw a higher term and adopted it (§5.1).
     TermAdopted {
-        /// Who sent it.
+        /// The sender of the message with the higher term.
         from: ServerId,
-        /// The term before.
+        /// The previous term.
         old: Term,
-        /// The term now.
+        /// The new term.
         new: Term,
     },
-    /// It was candidate or leader and is so no longer.
+    /// The server stepped down and became a follower.
     SteppedDown {
-        /// What it was.
+        /// The previous role.
         was: Role,
-        /// Why it is not any more.
+        /// The reason for stepping down.
         reason: StepDownReason,
     },
-    /// Entries were appended to its log.
+    /// The server appended entries to its log.
     EntriesAppended {
-        /// The first one.
+        /// Index of the first appended entry.
         first: Index,
-        /// The last one.
+        /// Index of the last appended entry.
         last: Index,
     },
-    /// Entries that conflict with the leader's were removed (§5.3).
+    /// The server truncated entries that conflict with the leader's log (§5.3).
     EntriesRemoved {
-        /// The first one.
+        /// Index of the first removed entry.
         first: Index,
-        /// The last one.
+        /// Index of the last removed entry.
         last: Index,
     },
-    /// It refused an AppendEntries.
+    /// The server rejected an AppendEntries.
     AppendRefused {
-        /// Who sent it.
+        /// The sender of the request.
         leader: ServerId,
-        /// Why.
+        /// The reason for the rejection.
         reason: AppendRefusal,
     },
-    /// As leader, it learned that a follower has more entries.
+    /// The leader advanced a follower's match index.
     MatchAdvanced {
         /// The follower.
         follower: ServerId,
-        /// What the follower has now.
+        /// The new match index.
         match_index: Index,
     },
-    /// As leader, it goes back to find where a follower's log agrees (§5.3).
+    /// The leader lowered a follower's next index to find where their logs match (§5.3).
     NextMovedBack {
         /// The follower.
         follower: ServerId,
-        /// What it will send next.
+        /// The new next index.
         next_index: Index,
     },
-    /// Its commitIndex advanced.
+    /// The server advanced its commit index.
     CommitAdvanced {
-        /// The commitIndex now.
+        /// The new commit index.
         index: Index,
-        /// Why.
+        /// The evidence that the entry is committed.
         reason: CommitReason,
     },
-    /// As leader, it did not commit an entry although a majority has it, since
-    /// the entry is of an older term (§5.4.2, Figure 8).
+    /// The leader did not commit an entry that a quorum has stored, because the entry is from an
+    /// earlier term (§5.4.2, Figure 8).
     CommitWithheld {
-        /// The entry.
+        /// The entry's index.
         index: Index,
         /// The entry's term.
         term: Term,
     },
-    /// As leader, it learned that a follower lost entries that it had
-    /// acknowledged: its disk was wiped or set back. It does not count any more.
+    /// The leader detected that a follower has lost acknowledged entries, because its disk was
+    /// wiped or rolled back. The follower no longer counts toward committing entries.
     FollowerRegressed {
         /// The follower.
         follower: ServerId,
-        /// What it had acknowledged.
+        /// The index that the follower had acknowledged.
         match_index: Index,
-        /// Where its log ends at the latest.
+        /// The hint from the follower's rejection: the last position at which its log could match.
         hint: Position,
     },
-    /// A configuration is in its log, and counts (dissertation 4.1).
+    /// The server appended a configuration entry and started using it (dissertation 4.1).
     ConfigurationAppended {
-        /// The entry.
+        /// The entry's index.
         index: Index,
     },
-    /// The entry of a configuration was removed: the one before counts again.
+    /// The server truncated a configuration entry and fell back to the previous configuration.
     ConfigurationFellBack {
-        /// Where that one stands.
+        /// Index of the configuration now in use.
         index: Index,
     },
-    /// A configuration is committed.
+    /// The server learned that its latest configuration is committed.
     ConfigurationCommitted {
-        /// The entry.
+        /// Index of the configuration entry.
         index: Index,
     },
-    /// As leader, it found that a new server has caught up (dissertation 4.2.1).
+    /// The leader found that a learner has caught up (dissertation 4.2.1).
     CaughtUp {
-        /// The server.
+        /// The learner.
         follower: ServerId,
-        /// After how many rounds.
+        /// Number of catch-up rounds that it took.
         rounds: u32,
     },
-    /// As leader, it hands leadership on: it takes no proposals until that is
-    /// over (dissertation 3.10).
+    /// The leader started a leadership transfer and refuses proposals until it ends (dissertation
+    /// 3.10).
     TransferStarted {
-        /// To whom.
+        /// The intended new leader.
         target: ServerId,
     },
-    /// The target has the whole log and is asked to start an election.
+    /// The leader sent TimeoutNow to the transfer target, whose log is now up to date.
     TransferAsked {
-        /// The target.
+        /// The intended new leader.
         target: ServerId,
     },
-    /// A transfer is over without this server having lost leadership by it.
+    /// A leadership transfer was aborted, and this server is still the leader.
     TransferEnded {
-        /// The target.
+        /// The target of the aborted transfer.
         target: ServerId,
-        /// How.
+        /// The reason that the transfer ended.
         end: TransferEnd,
     },
-    /// Its log was compacted (§7).
+    /// The server recorded a local snapshot and compacted its log (§7).
     SnapshotTaken {
         /// The last entry that the snapshot covers.
         last: Position,
-        /// The last entry that was removed from the log.
+        /// Index of the last entry removed from the log.
         compacted_to: Index,
     },
-    /// As leader, it begins to send a snapshot, since the log lacks what the
-    /// follower needs (§7).
+    /// The leader started sending a snapshot, because a follower needs compacted entries (§7).
     SnapshotStarted {
         /// The follower.
         follower: ServerId,
         /// The last entry that the snapshot covers.
         last: Position,
     },
-    /// As leader, it learned that the snapshot has arrived.
+    /// The leader learned that a follower has installed the snapshot.
     SnapshotSent {
         /// The follower.
         follower: ServerId,
         /// The last entry that the snapshot covers.
         last: Position,
     },
-    /// A snapshot replaced its state (§7).
+    /// The server installed a snapshot from the leader (§7).
     SnapshotInstalled {
         /// The last entry that the snapshot covers.
         last: Position,
-        /// Whether the log goes on after it, or was of another history.
+        /// Whether the log matched the snapshot, so that later entries were kept.
         kept_log: bool,
     },
-    /// As leader, it has to hear from a quorum before a read is safe
+    /// The leader is waiting for a quorum to confirm its leadership before it serves a read
     /// (dissertation 6.4).
     ReadWaits {
-        /// What the read has to see.
+        /// The read index.
         index: Index,
-        /// The round that a quorum must answer.
+        /// The round that a quorum must acknowledge.
         round: Round,
     },
-    /// A read is safe once this index is applied.
+    /// A read was confirmed and can be served once `index` is applied.
     ReadConfirmed {
-        /// The read.
+        /// The read's ID.
         read: ReadId,
-        /// The index.
+        /// The read index.
         index: Index,
     },
-    /// A read gets no answer.
+    /// The server refused a pending read.
     ReadRefused {
-        /// The read.
+        /// The read's ID.
         read: ReadId,
-        /// Why.
+        /// The reason for the refusal.
         reason: ReadRefusal,
     },
-    /// Its election timer was set anew.
+    /// The server reset its election timer.
     TimerReset {
-        /// When it will run out.
+        /// The time at which the timer expires.
         deadline: Time,
-        /// Why.
+        /// The reason for the reset.
         reason: TimerReason,
     },
 }
 
-/// What started an election.
+/// The cause of an election.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum ElectionReason {
-    /// Nothing was heard from a leader for the election timeout (§5.2).
+    /// The election timeout elapsed without contact from a leader (§5.2).
     TimedOut,
-    /// The election before ended without a winner (§5.2).
+    /// The previous election timed out without a winner (§5.2).
     NoWinner,
-    /// The caller asked for it.
+    /// The application called [`Server::campaign`](crate::Server::campaign).
     Asked,
-    /// The leader hands leadership to this server (dissertation 3.10).
+    /// The leader is transferring leadership to this server (dissertation 3.10).
     Transfer {
-        /// The leader.
+        /// The outgoing leader.
         from: ServerId,
     },
-    /// Enough servers would vote for it (dissertation 9.6).
+    /// A quorum granted its pre-votes (dissertation 9.6).
     PreVoteWon,
 }
 
-/// How a transfer of leadership ended.
+/// The reason that a leadership transfer was aborted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum TransferEnd {
-    /// The target did not win an election in time.
+    /// The target did not take over in time.
     TimedOut,
-    /// The caller named another target.
+    /// The application started a transfer to a different target.
     Replaced,
 }
 
-/// Why a vote was refused.
+/// The reason that a server refused a vote or pre-vote.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum VoteRefusal {
-    /// The candidate's term is over (§5.1).
+    /// The candidate's term is stale (§5.1).
     StaleTerm {
-        /// The voter's term.
+        /// The voter's current term.
         current: Term,
     },
-    /// This term's vote is given (§5.2).
+    /// The voter has already voted for another server in this term (§5.2).
     AlreadyVoted {
-        /// Who has it.
+        /// The server that received the vote.
         for_candidate: ServerId,
     },
     /// The candidate's log is less up to date than the voter's (§5.4.1).
     LogBehind {
-        /// The end of the candidate's log.
+        /// Position of the candidate's last entry.
         candidate: Position,
-        /// The end of the voter's log.
+        /// Position of the voter's last entry.
         voter: Position,
     },
-    /// The term has a leader: this server.
+    /// The voter is the current leader.
     Leading,
-    /// A leader was heard from a moment ago (dissertation 4.2.3, 9.6).
+    /// The voter has recently heard from a leader (dissertation 4.2.3, 9.6).
     LeaderAlive {
         /// The leader.
         leader: ServerId,
-        /// Until when its being heard protects it.
+        /// The time until which the voter refuses candidates, unless it hears from the leader
+        /// again.
         until: Time,
     },
-    /// The voter's own priority is higher, and its log as long.
+    /// The voter has a higher priority and an equally up-to-date log.
     LowerPriority {
-        /// The candidate's.
+        /// The candidate's priority.
         candidate: u64,
-        /// The voter's.
+        /// The voter's priority.
         voter: u64,
     },
-    /// The server may have promised a leader to ignore candidates: one that it knew before
-    /// it learned of a higher term, or before it started (dissertation 6.4.1).
+    /// A leader may still hold a lease that the voter supported before it restarted or saw a higher
+    /// term (dissertation 6.4.1).
     LeasePromised {
-        /// Until when.
+        /// The time by which any such lease has expired.
         until: Time,
     },
 }
 
-/// Why an AppendEntries was refused.
+/// The reason that a follower rejected an AppendEntries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum AppendRefusal {
-    /// The leader's term is over (§5.1).
+    /// The sender's term is stale (§5.1).
     StaleTerm {
-        /// The follower's term.
+        /// The follower's current term.
         current: Term,
     },
-    /// The follower's log ends before the previous entry (§5.3).
+    /// The follower's log ends before the request's previous entry (§5.3).
     TooShort {
-        /// The index that was asked about.
+        /// Index of the request's previous entry.
         probed: Index,
-        /// The end of the follower's log.
+        /// Position of the follower's last entry.
         last: Position,
     },
-    /// The follower has an entry of another term there (§5.3).
+    /// The follower has a different term at the index of the request's previous entry (§5.3).
     TermMismatch {
-        /// The entry as the leader has it.
+        /// Position of the entry in the leader's log.
         leader: Position,
-        /// The term that the follower has.
+        /// The follower's term at that index.
         follower: Term,
     },
 }
 
-/// Why a candidate or leader became a follower.
+/// The reason that a candidate or leader became a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum StepDownReason {
-    /// It saw a higher term (§5.1).
+    /// The server saw a higher term (§5.1).
     HigherTerm {
-        /// The term.
+        /// The higher term.
         term: Term,
-        /// Who sent it.
+        /// The sender of the message with that term.
         from: ServerId,
     },
-    /// Another server leads the term (§5.2).
+    /// Another server is the leader of this term (§5.2).
     LeaderExists {
         /// The leader.
         leader: ServerId,
     },
-    /// As leader, it heard from no quorum for an election timeout (dissertation 6.2).
+    /// The leader did not hear from a quorum within an election timeout (dissertation 6.2).
     NoQuorum,
-    /// As leader, its disk has not finished a write for an election timeout.
+    /// One of the leader's disk writes did not complete within an election timeout.
     DiskStalled,
-    /// It has no part in the configuration that was committed (dissertation 4.2.2).
+    /// The leader is not a voter in the newly committed configuration (dissertation 4.2.2).
     Removed {
-        /// The entry of the configuration.
+        /// Index of the configuration entry.
         index: Index,
     },
-    /// It led without a vote of its own, or as a witness, and an entry of its term is
-    /// committed: now others can lead.
+    /// The leader is a non-voter or a witness, and it has committed an entry from its term, so
+    /// another server can take over.
     OthersCanLead,
 }
 
-/// Why a commitIndex advanced.
+/// The reason that the commit index advanced.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum CommitReason {
-    /// A majority stores an entry of the leader's term (§5.3, §5.4.2).
+    /// A quorum has stored an entry from the leader's term (§5.3, §5.4.2).
     Majority,
-    /// The leader said so (§5.3).
+    /// The leader sent a higher commit index or a snapshot (§5.3).
     LeaderSaid {
         /// The leader.
         leader: ServerId,
     },
 }
 
-/// Why an election timer was set anew.
+/// The reason that the election timer was reset.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum TimerReason {
     /// The server started.
     Started,
-    /// It started an election.
+    /// The server started an election or a PreVote round.
     ElectionStarted,
-    /// It gave its vote.
+    /// The server granted a vote.
     VoteGranted,
-    /// It heard from the leader.
+    /// The server heard from the leader.
     HeardFromLeader,
-    /// It was a leader and is a follower now.
+    /// The server stepped down as leader.
     SteppedDown,
-    /// It has no vote by its own log, and refused one to a server whose log is older: it may
-    /// be the only one who can win (dissertation 4.2.2).
+    /// The server is a learner according to its own log, but a candidate with an older log
+    /// requested its vote. It starts campaigning, because it may be the only server that can win
+    /// (dissertation 4.2.2).
     CountedAsVoter,
-    /// Its vote for itself does not count, and another candidate wanted it, whose log is as
-    /// up to date.
+    /// The server's vote for itself does not count, and it blocked a candidate whose log is at
+    /// least as up to date. The server delays its next election to let that candidate win.
     GaveWay,
-    /// It refused its vote, and does not follow
-    /// [`Rule::TimerAfterGrant`](crate::Rule::TimerAfterGrant).
+    /// The server refused a vote while [`Rule::TimerAfterGrant`](crate::Rule::TimerAfterGrant) was
+    /// disabled.
     #[cfg(feature = "ablation")]
     VoteRefused,
 }

@@ -1,5 +1,6 @@
-//! Notes as lines for a log: what a server does, in the present tense and without its
-//! name, and after a colon why.
+//! `Display` implementations that format notes as log lines.
+//!
+//! Each line is in the present tense, omits the server's name, and gives any reason after a colon.
 
 use core::fmt::{Display, Formatter, Result};
 
@@ -52,7 +53,7 @@ impl Display for Note {
     }
 }
 
-/// Who leads.
+/// Formats notes about elections, terms and roles.
 fn election(note: &Note, f: &mut Formatter<'_>) -> Result {
     match note {
         Note::ElectionStarted { term, reason } => {
@@ -115,7 +116,7 @@ fn election(note: &Note, f: &mut Formatter<'_>) -> Result {
     }
 }
 
-/// What is in the log, and what of it is certain.
+/// Formats notes about replication and commitment.
 fn replication(note: &Note, f: &mut Formatter<'_>) -> Result {
     match note {
         Note::EntriesAppended { first, last } => write!(f, "appends entries {first} to {last}"),
@@ -154,7 +155,7 @@ fn replication(note: &Note, f: &mut Formatter<'_>) -> Result {
     }
 }
 
-/// Members, transfers, snapshots and reads.
+/// Formats notes about membership, leadership transfers, snapshots and reads.
 fn administration(note: &Note, f: &mut Formatter<'_>) -> Result {
     match note {
         Note::ConfigurationAppended { index } => {
@@ -215,7 +216,7 @@ fn administration(note: &Note, f: &mut Formatter<'_>) -> Result {
     }
 }
 
-/// The end of a log, as one says it.
+/// Displays a position as "entry 5 of term 2".
 struct At(Position);
 
 impl Display for At {

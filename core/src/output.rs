@@ -1,4 +1,5 @@
-//! What a server asks of its caller, and what it wants back after a restart.
+//! The actions that a server asks the application to perform, and the persistent state that it
+//! restarts from.
 
 use alloc::boxed::Box;
 use alloc::sync::Arc;
@@ -11,123 +12,130 @@ use crate::read::ReadRefusal;
 use crate::snapshot::{Install, Snapshot, SnapshotWrite};
 use crate::types::{Index, ReadId, ServerId, Term, WriteId};
 
-/// One thing for the caller to do. Take them in order with
-/// [`Server::poll`](crate::Server::poll).
+/// An action for the application to perform, returned by [`Server::poll`](crate::Server::poll).
+/// Handle outputs in order.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Output<C> {
-    /// Make this durable, together with the
-    /// [entries that it names](crate::Server::entries_of), and report its id to
-    /// [`Server::written`](crate::Server::written). Meanwhile, go on.
+    /// Persist this write and [its entries](crate::Server::entries_of), then call
+    /// [`Server::written`](crate::Server::written). You can keep driving the server while the write
+    /// is in progress.
     Write(Write),
-    /// Send this message. It promises nothing that is not durable already.
+    /// Send this message. Any state that it depends on is already durable.
     Send(Message<C>),
-    /// Read these bytes of a snapshot, and send the message
-    /// [with them](Message::with_data). Not sending it is like losing it.
+    /// Read a chunk of a snapshot, [attach it](Message::with_data) to the message, and send the
+    /// message. As with any message, dropping it is safe.
     SendSnapshot {
-        /// The message, without the bytes.
+        /// The InstallSnapshot message, without its data.
         message: Message<C>,
-        /// The snapshot that they are of.
+        /// The snapshot to read from.
         snapshot: Arc<Snapshot>,
-        /// The place of the first byte.
+        /// Byte offset of the chunk.
         offset: u64,
-        /// How many bytes; fewer only if the snapshot is not what was promised.
+        /// Length of the chunk. A read returns fewer bytes only if the stored snapshot is smaller
+        /// than its reported size.
         size_bytes: u64,
     },
-    /// Replace the state machine by this snapshot, which is durable. This comes
-    /// when a leader has sent one, and first of all after a restart, unless
-    /// [`Saved::applied`] says that the state machine is further.
+    /// Replace the state machine's contents with this snapshot, which is durable.
+    ///
+    /// This output occurs after a leader has sent a snapshot. It also precedes any applied entries
+    /// after a restart, unless [`Saved::applied`] shows that the state machine has already reached
+    /// the snapshot.
     Restore(Arc<Snapshot>),
-    /// Apply these entries of [`Server::log`](crate::Server::log) to the state
-    /// machine, in order, both ends included. They are committed, and durable
-    /// on this server. Take them out of the log before the next
-    /// [`Server::snapshot_taken`](crate::Server::snapshot_taken), which removes them there.
+    /// Apply this inclusive range of [`Server::log`](crate::Server::log) to the state machine, in
+    /// order.
+    ///
+    /// The entries are committed and locally durable. Read them before the next call to
+    /// [`Server::snapshot_taken`](crate::Server::snapshot_taken), which may compact them.
     Apply {
-        /// The first one.
+        /// Index of the first entry to apply.
         first: Index,
-        /// The last one.
+        /// Index of the last entry to apply.
         last: Index,
     },
-    /// Answer this read from the state machine as it is now.
+    /// Serve this read from the state machine.
     Read {
-        /// Which one.
+        /// The ID returned by [`Server::read`](crate::Server::read).
         read: ReadId,
-        /// The state machine must have applied at least this, which is what makes the
-        /// answer linearizable. It was handed out before: where entries are applied by
-        /// another thread, the read queues behind them.
+        /// The index that the state machine must have applied for the read to be linearizable.
+        /// Earlier outputs have already covered it, so if another thread applies entries, queue the
+        /// read behind them.
         index: Index,
     },
-    /// This read gets no answer.
+    /// Fail this read. The client can retry it.
     ReadRefused {
-        /// Which one.
+        /// The ID returned by [`Server::read`](crate::Server::read).
         read: ReadId,
-        /// Why.
+        /// The reason for the refusal.
         reason: ReadRefusal,
     },
 }
 
-/// A write to the disk. Writes take effect in the order of their ids, and each in
-/// this one: first the hard state, then the snapshot, then what is compacted, then
-/// the log, entry by entry. [`Saved::apply`] is exactly that.
+/// A batch of changes to a server's persistent state.
 ///
-/// A write need not be atomic. A crash may leave any beginning of it in this order,
-/// and a server starts from that; it must not leave a later part without an earlier one.
+/// Writes must take effect in ID order. Within a write, the order is the hard state, the snapshot,
+/// the compaction, and then the log, entry by entry. [`Saved::apply`] is the reference
+/// implementation.
+///
+/// A write need not be atomic. The server can recover from any prefix of that sequence, but a crash
+/// must never leave a later part on disk without the earlier ones.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Write {
-    /// Names the write when it is done.
+    /// The ID to report when the write is durable.
     pub id: WriteId,
-    /// The new hard state, when it changed.
+    /// The new term and vote, if they changed.
     pub hard_state: Option<HardState>,
-    /// What happens to snapshots; mostly nothing, which takes little room.
+    /// A snapshot change, if any. Boxed because most writes have none.
     pub snapshot: Option<Box<SnapshotWrite>>,
-    /// Forget the entries up to this one, which the snapshot covers. This may be done
-    /// late, or never: it only gives room back.
+    /// Index up to which log entries can be deleted, because a snapshot covers them. This only
+    /// reclaims space, so it can be deferred or skipped.
     pub compact: Option<Index>,
-    /// The part of the log that changed, when some did.
+    /// The range of the log that changed, if any.
     pub log: Option<LogWrite>,
 }
 
-/// A change of the log: remove every entry from `first` on, then append the
-/// entries `first` to `last` of [`Server::log`](crate::Server::log). These are only
-/// named here: read them, by [`Server::entries_of`](crate::Server::entries_of), before
-/// the server is given anything else, since a message may replace them.
+/// A change to the stored log: delete all entries from `first` onwards, then append entries `first`
+/// to `last` of [`Server::log`](crate::Server::log).
+///
+/// Fetch the entries with [`Server::entries_of`](crate::Server::entries_of) before you pass the
+/// server another input, because an incoming message can replace them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct LogWrite {
     /// The first index that changes.
     pub first: Index,
-    /// The last index after the change; `first - 1` when entries are only removed.
+    /// The log's last index after the change. This is `first - 1` if entries are only deleted.
     pub last: Index,
 }
 
-/// What a server must never forget (Figure 2, "persistent state").
+/// The term and vote, which must survive restarts (Figure 2, "persistent state").
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct HardState {
     /// The latest term that this server has seen.
     pub term: Term,
-    /// Who received this server's vote in that term.
+    /// The candidate that received this server's vote in that term, if any.
     pub voted_for: Option<ServerId>,
 }
 
-/// What a disk holds when a server starts: the outcome of all completed writes.
+/// The persistent state that a server starts from: the result of all its completed writes.
 ///
-/// A server whose disk is lost has forgotten whom it voted for and what it
-/// acknowledged, and could break both promises. Never start one under its old name
-/// from an empty disk: [remove](crate::Change::Remove) it, and add a server of a new name.
+/// A server that loses its disk forgets its votes and the entries that it acknowledged, which can
+/// violate Raft's safety. Never restart it with an empty disk under its old ID. Instead,
+/// [remove](crate::Change::Remove) it and add a server with a new ID.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Saved<C> {
-    /// The last hard state written.
+    /// The most recently written term and vote.
     pub hard_state: HardState,
-    /// The current snapshot.
+    /// Metadata of the current snapshot, if any.
     pub snapshot: Option<Arc<Snapshot>>,
-    /// A snapshot of which the first so many bytes have arrived.
+    /// A partially received snapshot and the number of bytes stored so far.
     pub partial: Option<(Arc<Snapshot>, u64)>,
-    /// The log, from index 1 on or from wherever it was compacted.
+    /// The log entries, starting at index 1 or after the last compacted entry.
     pub entries: Vec<Entry<C>>,
-    /// For a state machine that is itself durable: what it has applied. Zero for
-    /// one that is rebuilt from the snapshot and the log.
+    /// The last applied index, if the state machine is itself durable. Use zero if the state
+    /// machine is rebuilt from the snapshot and the log.
     pub applied: Index,
 }
 
@@ -144,13 +152,14 @@ impl<C> Default for Saved<C> {
 }
 
 impl<C> Saved<C> {
-    /// What the disk holds after this write, which brings these entries.
+    /// Updates this state with `write` and its `entries`.
     ///
-    /// A storage may do the same in files of its own, or keep the writes one after the
-    /// other and read them back through this function when the server starts. The bytes
-    /// of snapshots are not kept here. Whoever has made them durable in a file may empty
-    /// `data` in the write, also in the last part: after a restart, the last part that arrived
-    /// is then sent again.
+    /// This method defines what a write means. Your storage can implement the same logic on its own
+    /// files, or journal the writes and replay them through this method at startup.
+    ///
+    /// Snapshot data is not kept here. Once a chunk is durable elsewhere, you can clear its `data`
+    /// before journaling the write, even for the final chunk. The leader then resends the last
+    /// received chunk after a restart.
     pub fn apply(&mut self, write: &Write, entries: impl IntoIterator<Item = Entry<C>>) {
         self.hard_state = write.hard_state.unwrap_or(self.hard_state);
         match write.snapshot.as_deref() {
@@ -191,13 +200,13 @@ impl<C> Saved<C> {
     }
 }
 
-/// Why a completed write was not accepted.
+/// An error returned when reporting a completed write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum WriteError {
-    /// No write with this id was ever handed out by this incarnation.
+    /// The server has not issued a write with this ID since it started.
     NeverIssued {
-        /// The id reported.
+        /// The reported ID.
         id: WriteId,
     },
 }

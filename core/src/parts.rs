@@ -1,9 +1,9 @@
-//! A snapshot on its way, in parts: whose turn it is, which parts have left, and which are there.
+//! Flow control and reassembly for chunked snapshot transfers.
 //!
-//! Several parts are under way at one time. The leader repeats the oldest one that has
-//! no answer with each heartbeat; the follower keeps what comes too early, so that one
-//! loss costs one part, and the order of arrival does not matter. If nothing that left
-//! after the repeated part is there, all of it is sent again.
+//! The leader keeps a window of chunks in flight and retransmits the oldest unacknowledged chunk
+//! with each heartbeat. The follower buffers chunks that arrive out of order, so losing one chunk
+//! costs only one retransmission. If the follower then acknowledges nothing beyond the
+//! retransmitted chunk, the leader assumes that the rest of the window was lost and resends it.
 
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
@@ -14,8 +14,10 @@ use crate::progress::{Mode, Progress};
 use crate::snapshot::Snapshot;
 use crate::types::{Round, ServerId, Time};
 
-/// The followers that need a snapshot. A turn is kept for the one that has waited longest:
-/// otherwise a follower that needs the next snapshot as soon as it has one is served for ever.
+/// Counts active snapshot transfers and reserves a slot for the follower that has waited longest.
+///
+/// Without the reservation, a follower that needs a new snapshot as soon as it has installed one
+/// could starve the others.
 #[derive(Clone, Copy, Default, Debug)]
 pub(crate) struct Line {
     under_way: u32,
@@ -37,20 +39,20 @@ impl Line {
         line
     }
 
-    /// How many snapshots come before one for this follower.
+    /// Returns the number of transfer slots that are in use or reserved for another follower.
     pub(crate) fn before(self, follower: ServerId) -> u32 {
         let is_kept = self.next.is_some_and(|(_, next)| next != follower);
         self.under_way.saturating_add(u32::from(is_kept))
     }
 
-    /// A snapshot for this follower begins.
+    /// Records that a transfer to `follower` has started.
     pub(crate) fn begin(&mut self, follower: ServerId) {
         self.under_way = self.under_way.saturating_add(1);
         self.next.take_if(|(_, next)| *next == follower);
     }
 }
 
-/// How much of a snapshot one follower may leave unanswered.
+/// Limit on unacknowledged snapshot data per follower.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PartWindow {
     part_bytes: u64,
@@ -66,17 +68,17 @@ impl PartWindow {
     }
 }
 
-/// A snapshot that a follower is sent.
+/// The leader's state for one snapshot transfer.
 #[derive(Clone, Debug)]
 pub(crate) struct Outgoing {
     pub(crate) snapshot: Arc<Snapshot>,
-    /// So many bytes have arrived, from the beginning on.
+    /// Number of contiguous bytes that the follower has acknowledged.
     pub(crate) received: u64,
-    /// Where the next part begins, until the last one has left.
+    /// Offset of the next chunk to send, or `None` once the last chunk has been sent.
     next: Option<u64>,
-    /// The round when the follower last said something new.
+    /// The leader's round when a reply last updated the transfer.
     round: Round,
-    /// In which round a part was repeated, and where that ends.
+    /// Round and end offset of the latest retransmission.
     repeated: Option<(Round, u64)>,
 }
 
@@ -91,15 +93,17 @@ impl Outgoing {
         }
     }
 
-    /// Whether another part may leave before those under way are answered.
+    /// Returns whether there is another chunk to send and room for it in the window.
     pub(crate) fn has_room(&self, window: PartWindow) -> bool {
         let most = window.part_bytes.saturating_mul(window.parts.into());
         let under_way = |next: u64| next.saturating_sub(self.received);
         self.next.is_some_and(|next| under_way(next) < most)
     }
 
-    /// Where the part begins that leaves now: the next one, or the oldest without an
-    /// answer. Says also whether it is the last.
+    /// Selects a chunk to send and returns its offset and whether it is the last.
+    ///
+    /// If `retransmit_round` is set, this is the oldest unacknowledged chunk. Otherwise it is the
+    /// next unsent one.
     pub(crate) fn send_part(&mut self, part_bytes: u64, again: Option<Round>) -> (u64, bool) {
         let next = self.next.filter(|_| again.is_none());
         let offset = next.unwrap_or(self.received);
@@ -111,10 +115,12 @@ impl Outgoing {
         (offset, end >= size)
     }
 
-    /// The follower says that it has so much, in answer to a message of `round`; it is
-    /// round `current` now. Says whether this is news.
+    /// Handles an acknowledgement of `received` bytes and returns whether it changed the transfer's
+    /// state.
+    ///
+    /// `round` is the round that the reply echoes, and `current` is the leader's current round.
     pub(crate) fn answered(&mut self, received: u64, round: Round, current: Round) -> bool {
-        // That there is less than before is believed only if it was said afterwards.
+        // Accept a lower byte count only from a later round. Otherwise it may be a reordered reply.
         let less = received < self.received && round > self.round;
         let repeated = self.repeated.take_if(|(since, _)| round >= *since);
         let rest_is_lost =
@@ -133,13 +139,13 @@ impl Outgoing {
     }
 }
 
-/// A snapshot that is being received.
+/// The follower's state for a snapshot that it is receiving.
 #[derive(Clone, Debug)]
 pub(crate) struct Incoming {
     pub(crate) snapshot: Arc<Snapshot>,
-    /// So many bytes are written, from the beginning on.
+    /// Number of contiguous bytes queued for writing.
     pub(crate) received: u64,
-    /// Parts that came before one that belongs before them, by where they begin.
+    /// Chunks that have not been written yet, keyed by offset.
     early: BTreeMap<u64, Vec<u8>>,
 }
 
@@ -152,15 +158,16 @@ impl Incoming {
         }
     }
 
-    /// A part arrived. At most so many are kept that come too early; others are sent again.
+    /// Buffers a chunk. An out-of-order chunk is dropped if `max_buffered` are already waiting; the
+    /// leader will resend it.
     pub(crate) fn add(&mut self, offset: u64, data: Vec<u8>, most: u32) {
         if offset <= self.received || self.early.len() < most as usize {
             self.early.insert(offset, data);
         }
     }
 
-    /// The bytes that follow on those that are here, if some have arrived. An end without
-    /// bytes is a part, too.
+    /// Removes and returns the buffered bytes that directly follow `received`, if any. The final
+    /// chunk is returned even if it is empty.
     pub(crate) fn take_next(&mut self) -> Option<Vec<u8>> {
         while let Some(first) = self
             .early

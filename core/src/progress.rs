@@ -1,4 +1,9 @@
-//! What a leader knows about one follower, and what it may send to it.
+//! The leader's replication state and flow control for each follower.
+//!
+//! A follower starts in [`Mode::Probe`], in which the leader sends one request at a time until it
+//! finds where their logs match. The leader then pipelines entries in [`Mode::Replicate`], and
+//! returns to probing after a rejection. A follower that needs compacted entries moves to
+//! [`Mode::Snapshot`].
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -8,23 +13,22 @@ use crate::parts::{Outgoing, PartWindow};
 use crate::snapshot::Snapshot;
 use crate::types::{Index, Round, ServerId, Time};
 
-/// How the leader sends to a follower.
+/// The way in which the leader replicates to a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum Mode {
-    /// The place where the logs agree is not known yet: one message at a time.
+    /// The leader sends one request at a time to find where the logs match.
     Probe,
-    /// It is known: messages follow each other without waiting for answers.
+    /// The logs are known to match, so the leader pipelines requests without waiting for replies.
     Replicate,
-    /// The follower needs entries that the log has no more: it gets a snapshot, in parts.
+    /// The follower needs compacted entries, so the leader is sending it a snapshot.
     Snapshot,
-    /// The follower lost entries that it had acknowledged, so that its word
-    /// counts for nothing. It only gets heartbeats until somebody
-    /// [readmits](crate::Server::readmit) it.
+    /// The follower has lost entries that it acknowledged, so its acknowledgements are ignored. It
+    /// receives only heartbeats until it is [readmitted](crate::Server::readmit).
     Regressed,
 }
 
-/// What one follower may leave unanswered.
+/// Limits on unacknowledged data per follower.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Window {
     pub(crate) messages: u32,
@@ -42,72 +46,72 @@ impl Window {
     }
 }
 
-/// A leader's view of one follower (Figure 2, "volatile state on leaders").
+/// The leader's replication state for one follower (Figure 2, "volatile state on leaders").
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub struct Progress {
     id: ServerId,
     match_index: Index,
-    /// The round of the message whose answer set `match_index`.
+    /// The leader's round when `match_index` last advanced.
     match_round: Round,
     next_index: Index,
     mode: Mode,
-    /// In `Probe`: a question is out.
+    /// Whether a probe is awaiting its reply. Used in `Probe` mode.
     waiting: bool,
-    /// A heartbeat is due.
+    /// Whether a heartbeat is due.
     heartbeat: bool,
-    /// In `Probe`: it needs a snapshot and waits for its turn. Answers to
-    /// heartbeats say nothing about its log.
+    /// Whether the follower is waiting for a snapshot slot, in `Probe` mode. Its heartbeat replies
+    /// then say nothing about its log.
     queued: bool,
-    /// When it first had to wait for its turn.
+    /// Time at which the follower started waiting for a snapshot slot.
     in_line_since: Option<Time>,
-    /// The last index and the bytes of each message with entries that is not
-    /// answered.
+    /// Last index and size in bytes of each unacknowledged request that carried entries.
     in_flight: VecDeque<(Index, u64)>,
     bytes_in_flight: u64,
-    /// When it last answered in this term.
+    /// Time of the follower's last reply in this term.
     last_heard: Time,
-    /// The latest round that it answered.
+    /// The latest round that the follower has acknowledged.
     acked_round: Round,
-    /// Where the leader started over: refusals of what left before are about
-    /// messages that it gave up.
+    /// First round since the pipeline was last reset. Rejections from earlier rounds refer to
+    /// abandoned requests.
     since: Round,
     snapshot: Option<Outgoing>,
     lacks_commands: bool,
     catch_up: CatchUp,
 }
 
-/// What a refusal of entries moves.
+/// The effect of a rejected AppendEntries on a follower's progress.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Retreat {
-    /// Nothing: it answers no open question.
+    /// The rejection is outdated and was ignored.
     Stale,
-    /// The next question is about an earlier entry.
+    /// The next probe uses an earlier index.
     ProbesBefore,
-    /// What was in flight is given up. A round has to begin now, so that answers
-    /// to it can be told from answers to what follows.
+    /// The in-flight requests were abandoned. The leader must start a new round, so that it can
+    /// tell replies to them from replies to later requests.
     StartsOver,
 }
 
-/// How a server that is new comes close to the leader (dissertation 4.2.1).
+/// A new server's progress in catching up with the leader (dissertation 4.2.1).
 ///
-/// A round replicates what the log held when the round began. When a round takes
-/// less than an election timeout, whatever came meanwhile is little enough.
+/// Each catch-up round replicates the entries that the leader had when the round started. The
+/// server has caught up once a round takes less than an election timeout or leaves no entries to
+/// send. These rounds are unrelated to [`Round`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CatchUp {
-    /// Which round this is, from 1.
+    /// The current catch-up round, starting at 1.
     pub round: u32,
-    /// The last index of the round.
+    /// The index that completes the round.
     pub target: Index,
-    /// When it began.
+    /// The time at which the round started.
     pub started: Time,
-    /// Whether a round was short enough.
+    /// Whether the server has caught up.
     pub done: bool,
 }
 
 impl Progress {
-    /// A follower that nothing is known about: optimistically, it has what the
-    /// leader had when elected, up to `last`.
+    /// Creates the state for a new follower, optimistically assuming that it has the leader's log
+    /// up to `last`.
     pub(crate) fn new(id: ServerId, last: Index, now: Time) -> Progress {
         Progress {
             id,
@@ -135,54 +139,55 @@ impl Progress {
         }
     }
 
-    /// The follower.
+    /// Returns the follower's ID.
     pub fn id(&self) -> ServerId {
         self.id
     }
 
-    /// The follower is known to have the leader's log up to here, durably.
+    /// Returns the highest index known to be durably replicated on the follower.
     pub fn match_index(&self) -> Index {
         self.match_index
     }
 
-    /// The next entry to send.
+    /// Returns the index of the next entry to send.
     pub fn next_index(&self) -> Index {
         self.next_index
     }
 
-    /// How the leader sends.
+    /// Returns the current replication mode.
     pub fn mode(&self) -> Mode {
         self.mode
     }
 
-    /// How many messages with entries are not answered.
+    /// Returns the number of unacknowledged pipelined requests that carry entries.
     pub fn messages_in_flight(&self) -> usize {
         self.in_flight.len()
     }
 
-    /// How many bytes of commands are not answered.
+    /// Returns the total size of the commands in unacknowledged pipelined requests.
     pub fn bytes_in_flight(&self) -> u64 {
         self.bytes_in_flight
     }
 
-    /// When it last answered in this term; at first, when it became a follower
-    /// of this leader.
+    /// Returns the time of the follower's last reply in this term or, if it has not replied, the
+    /// time at which the leader started tracking it.
     pub fn last_heard(&self) -> Time {
         self.last_heard
     }
 
-    /// The latest round that it answered.
+    /// Returns the latest round that the follower has acknowledged.
     pub fn acked_round(&self) -> Round {
         self.acked_round
     }
 
-    /// The snapshot that it receives, and how many bytes have arrived.
+    /// Returns the snapshot being sent, if any, and the number of bytes acknowledged.
     pub fn snapshot(&self) -> Option<(&Arc<Snapshot>, u64)> {
         let sent = self.snapshot.as_ref();
         sent.map(|sent| (&sent.snapshot, sent.received))
     }
 
-    /// It said that it is or was a witness: it can neither lead nor answer reads.
+    /// Returns whether the follower has reported missing commands because it is or was a witness.
+    /// Such a follower cannot lead or serve reads.
     pub fn lacks_commands(&self) -> bool {
         self.lacks_commands
     }
@@ -191,12 +196,13 @@ impl Progress {
         self.lacks_commands = lacks_commands;
     }
 
-    /// How far it has come after it was added.
+    /// Returns the follower's catch-up progress since it was added.
     pub fn catch_up(&self) -> CatchUp {
         self.catch_up
     }
 
-    /// It answered a message of this round. Says whether the round is news.
+    /// Records a reply to a request from `round` and returns whether the acknowledged round
+    /// advanced.
     pub(crate) fn heard(&mut self, now: Time, round: Round) -> bool {
         self.last_heard = now;
         let news = round > self.acked_round;
@@ -204,20 +210,20 @@ impl Progress {
         news
     }
 
-    /// A heartbeat is due: whatever the state, one message may leave. When all
-    /// messages were lost, the answer to this one reveals it.
+    /// Allows one message to be sent regardless of flow control. If all in-flight requests were
+    /// lost, the reply to this one reveals it.
     pub(crate) fn heartbeat_due(&mut self) {
         self.heartbeat = true;
         self.waiting = false;
         self.queued = false;
     }
 
-    /// Whether a message should leave now, given the leader's last index.
+    /// Returns whether a message should be sent now, given the leader's last index.
     pub(crate) fn wants_message(&self, last: Index, window: Window) -> bool {
         self.heartbeat || self.may_carry(last, window)
     }
 
-    /// Whether a message that leaves now may carry entries, or a part of a snapshot.
+    /// Returns whether there are entries or snapshot chunks to send and flow control allows it.
     pub(crate) fn may_carry(&self, last: Index, window: Window) -> bool {
         match self.mode {
             Mode::Probe => !self.waiting && self.next_index <= last,
@@ -234,8 +240,8 @@ impl Progress {
         }
     }
 
-    /// A message left that ends with `end`; it carried entries of so many bytes,
-    /// or none.
+    /// Records a sent request that ends at index `end`. `carried` is the size of its commands, or
+    /// `None` if it had no entries.
     pub(crate) fn sent(&mut self, end: Index, carried: Option<u64>) {
         self.heartbeat = false;
         match (self.mode, carried) {
@@ -249,8 +255,8 @@ impl Progress {
         }
     }
 
-    /// A part of its snapshot leaves: where that begins, and whether it is the last. With a
-    /// heartbeat, it is the oldest one that has no answer.
+    /// Selects a snapshot chunk to send and returns the snapshot, the chunk's offset and whether it
+    /// is the last. If a heartbeat is due, this is the oldest unacknowledged chunk.
     pub(crate) fn send_part(
         &mut self,
         part_bytes: u64,
@@ -262,18 +268,19 @@ impl Progress {
         Some((Arc::clone(&sent.snapshot), offset, done))
     }
 
-    /// The follower confirmed everything up to `index`. Says whether this is news.
+    /// Handles an acknowledgement up to `index` and returns whether the match index advanced.
     pub(crate) fn accepted(&mut self, index: Index, round: Round) -> bool {
         if self.mode == Mode::Regressed {
             return false;
         }
         let news = index > self.match_index;
-        // Confirmations may arrive out of order; what is confirmed stays so.
+        // Acknowledgements can arrive out of order, so never lower the match index.
         if news {
             self.match_index = index;
             self.match_round = self.match_round.max(round);
         }
-        // An old answer, or one to a mere heartbeat: the question is still open.
+        // A stale reply or a reply to a bare heartbeat does not end the probe or the snapshot
+        // transfer.
         let open = match self.mode {
             Mode::Probe => self.queued || index < self.next_index.previous(),
             Mode::Snapshot => !self.snapshot_is_superfluous(),
@@ -304,13 +311,12 @@ impl Progress {
         last.is_none_or(|last| last <= self.match_index)
     }
 
-    /// The follower did not have the entry at `probed`, of a message that left in
-    /// `round`; the logs may agree at `agreement`. Says what this moves.
+    /// Handles the rejection of a request from `round` whose previous index was `probed`.
+    /// `agreement` is the last index at which the logs could match.
     ///
-    /// When one of many messages in flight is lost, all after it are refused. The
-    /// first refusal starts over; the others must not, each time with a window full
-    /// of messages, so `current`, the round that is on now, is the last one that
-    /// they can be of.
+    /// If one pipelined request is lost, all later ones are rejected. Only the first rejection may
+    /// reset the pipeline, or each of the others would resend a full window. Later rejections from
+    /// rounds up to `current`, the leader's current round, are therefore ignored.
     pub(crate) fn rejected(
         &mut self,
         probed: Index,
@@ -319,7 +325,7 @@ impl Progress {
     ) -> Retreat {
         let next = match self.mode {
             Mode::Probe if probed == self.next_index.previous() => probed.min(agreement.next()),
-            // The match is certain; what was sent beyond it got lost.
+            // The logs match up to `match_index`, so a later request must have been lost.
             Mode::Replicate if probed > self.match_index && round >= self.since => {
                 self.since = current.next();
                 self.match_index.next()
@@ -336,13 +342,13 @@ impl Progress {
         }
     }
 
-    /// Goes back, however far. No correct leader does so.
+    /// Sets the next index, even below the match index. Used only when a rule is disabled.
     pub(crate) fn rewind(&mut self, next: Index) {
         self.next_index = next;
         self.start_over(Mode::Probe);
     }
 
-    /// What was sent from this entry on never was. No correct leader does so.
+    /// Forgets that the entries from `first` onwards were sent. Used only when a rule is disabled.
     #[cfg(feature = "ablation")]
     pub(crate) fn take_back(&mut self, first: Index) {
         self.match_index = self.match_index.min(first.previous());
@@ -351,36 +357,36 @@ impl Progress {
         }
     }
 
-    /// Whether a rejection contradicts what the follower acknowledged before: it
-    /// was asked in a later round about an entry that it had then.
+    /// Returns whether a rejection proves data loss: in a later round, the follower lacked an entry
+    /// that it had already acknowledged.
     pub(crate) fn contradicts(&self, probed: Index, round: Round) -> bool {
         self.mode != Mode::Regressed && round > self.match_round && probed <= self.match_index
     }
 
-    /// Its word counts for nothing any more.
+    /// Stops counting the follower's acknowledgements.
     pub(crate) fn regress(&mut self) {
         self.match_index = Index::ZERO;
         self.start_over(Mode::Regressed);
     }
 
-    /// It may count again, from nothing.
+    /// Starts counting a regressed follower again, from a match index of zero.
     pub(crate) fn readmit(&mut self, last: Index, round: Round) {
         self.match_index = Index::ZERO;
-        // Only what it says from now on counts.
+        // Ignore rejections from before the readmission when checking for data loss.
         self.match_round = round;
         self.next_index = last.next();
         self.start_over(Mode::Probe);
     }
 
-    /// What it needs is in a snapshot only.
+    /// Switches to sending `snapshot`.
     pub(crate) fn send_snapshot(&mut self, snapshot: Arc<Snapshot>) {
         self.next_index = snapshot.last.index.next();
         self.start_over(Mode::Snapshot);
         self.snapshot = Some(Outgoing::new(snapshot));
     }
 
-    /// It needs a snapshot, but others come first: until the next heartbeat there
-    /// is nothing for it. It keeps its place in line.
+    /// Queues the follower for a snapshot slot, keeping its position if it is already queued. The
+    /// leader checks again at the next heartbeat.
     pub(crate) fn wait_for_turn(&mut self, now: Time) {
         let since = self.in_line_since.unwrap_or(now);
         self.start_over(Mode::Probe);
@@ -388,13 +394,14 @@ impl Progress {
         self.in_line_since = Some(since);
     }
 
-    /// Since when it waits for a snapshot, if it does.
+    /// Returns the time at which the follower started waiting for a snapshot slot, if it is
+    /// waiting.
     pub(crate) fn in_line_since(&self) -> Option<Time> {
         self.in_line_since
     }
 
-    /// So many bytes of the snapshot have arrived, by an answer to a message of
-    /// `round`; it is round `current` now. Says whether this is news.
+    /// Handles an acknowledgement of `received` bytes of the snapshot that ends at `last`, and
+    /// returns whether it changed the transfer's state.
     pub(crate) fn snapshot_received(
         &mut self,
         last: Index,
@@ -416,8 +423,11 @@ impl Progress {
         self.bytes_in_flight = 0;
     }
 
-    /// Ends the round if it is complete. `last` is the leader's last index,
-    /// `patience_us` what a round may take. Says whether it has caught up by this.
+    /// Ends the current catch-up round if it is complete, and returns whether the follower has just
+    /// caught up.
+    ///
+    /// `last` is the leader's last index. A round that takes `timeout_us` or longer starts another,
+    /// unless no entries remain.
     pub(crate) fn end_round(&mut self, now: Time, last: Index, patience_us: u64) -> bool {
         let round = &mut self.catch_up;
         if round.done || self.match_index < round.target {

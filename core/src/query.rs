@@ -1,4 +1,4 @@
-//! What a server can be asked.
+//! Read-only accessors for a server's state.
 
 use crate::config::Config;
 use crate::log::{Log, Range};
@@ -10,17 +10,17 @@ use crate::server::Server;
 use crate::types::{Index, ServerId, Term, Time, WriteId};
 
 impl<C, O> Server<C, O> {
-    /// Its id.
+    /// Returns this server's ID.
     pub fn id(&self) -> ServerId {
         self.config.id
     }
 
-    /// Its timing and limits.
+    /// Returns this server's settings.
     pub fn config(&self) -> &Config {
         &self.config
     }
 
-    /// What it currently is.
+    /// Returns the current role.
     pub fn role(&self) -> Role {
         match self.role {
             RoleState::Follower { .. } => Role::Follower,
@@ -30,12 +30,13 @@ impl<C, O> Server<C, O> {
         }
     }
 
-    /// Whether it leads its term.
+    /// Returns whether this server is the leader of its current term. A newer term may already have
+    /// another leader.
     pub fn is_leader(&self) -> bool {
         matches!(self.role, RoleState::Leader(_))
     }
 
-    /// Who leads this server's term, as far as it knows.
+    /// Returns the leader of the current term, if known.
     pub fn leader(&self) -> Option<ServerId> {
         match &self.role {
             RoleState::Follower { leader } => *leader,
@@ -44,23 +45,25 @@ impl<C, O> Server<C, O> {
         }
     }
 
-    /// Its current term.
+    /// Returns the current term.
     pub fn term(&self) -> Term {
         self.hard_state.term
     }
 
-    /// Whom it voted for in its current term.
+    /// Returns the candidate that this server voted for in the current term, if any.
     pub fn voted_for(&self) -> Option<ServerId> {
         self.hard_state.voted_for
     }
 
-    /// Its log, including entries that are not durable yet.
+    /// Returns the log, including entries that are not durable yet.
     pub fn log(&self) -> &Log<C> {
         &self.log
     }
 
-    /// The entries that a write brings. Take them before any other call than
-    /// [`Server::poll`]: the log may have others in their place then.
+    /// Returns the entries that `write` appends.
+    ///
+    /// Call this before you pass the server another input, which could replace the entries. Calling
+    /// [`Server::poll`] in between is safe.
     pub fn entries_of(&self, write: &Write) -> Range<'_, C> {
         let nothing = LogWrite {
             first: Index(1),
@@ -70,26 +73,27 @@ impl<C, O> Server<C, O> {
         self.log.range(first, last)
     }
 
-    /// The highest entry that it knows to be committed.
+    /// Returns the highest index that this server knows to be committed.
     pub fn commit_index(&self) -> Index {
         self.commit
     }
 
-    /// The highest entry that it handed out to be applied; a state machine that takes its time
-    /// may not have done so yet.
+    /// Returns the highest index that [`Server::poll`] has delivered for applying. An asynchronous
+    /// state machine may still be behind it.
     pub fn last_applied(&self) -> Index {
         self.applied
     }
 
-    /// The highest entry up to which its disk holds what its memory holds.
+    /// Returns the highest index up to which the log is durable.
     pub fn stable_index(&self) -> Index {
         self.durability.stable()
     }
 
-    /// When to call [`Server::advance`]: the election timeout of a follower or
-    /// candidate, the next heartbeat of a leader, the end of a transfer's or a
-    /// read's time. `None` when nothing will happen by itself: for a server that
-    /// starts no elections.
+    /// Returns the next time at which to call [`Server::advance`].
+    ///
+    /// This is the earliest of the election timeout, the next heartbeat, and the timeouts of any
+    /// leadership transfer and pending reads. Returns `None` if no timer is running, for example on
+    /// an idle learner.
     pub fn deadline(&self) -> Option<Time> {
         let own = (self.may_campaign || self.is_leader()).then_some(self.deadline);
         let transfer = match &self.role {
@@ -103,21 +107,24 @@ impl<C, O> Server<C, O> {
         }
     }
 
-    /// When the election timeout runs out, or the next heartbeat is due; `None`
-    /// for a server that starts no elections.
+    /// Returns the time of the leader's next heartbeat or of any other server's election timeout,
+    /// or `None` for a follower that may not campaign.
     pub fn timer(&self) -> Option<Time> {
         (self.may_campaign || self.is_leader()).then_some(self.deadline)
     }
 
-    /// Whether this server starts elections: it votes in the configuration that
-    /// is committed or in a later one, keeps commands, and is
-    /// [meant to](Config::campaigns).
+    /// Returns whether this server may start elections.
+    ///
+    /// Normally, it must be a voter in the last committed configuration or a later one, have all
+    /// commands, and have [`Config::campaigns`] enabled.
     pub fn may_campaign(&self) -> bool {
         self.may_campaign
     }
 
-    /// As leader: its first entry. Until this is committed, it does not know
-    /// what is.
+    /// Returns the index of the first entry in this leader's term, or `None` if this server is not
+    /// the leader.
+    ///
+    /// Until that entry is committed, the leader's commit index may be out of date.
     pub fn first_index_of_term(&self) -> Option<Index> {
         match &self.role {
             RoleState::Leader(leader) => Some(leader.first),
@@ -125,13 +132,14 @@ impl<C, O> Server<C, O> {
         }
     }
 
-    /// How long the election timeout that is running was when it was drawn, in
-    /// microseconds. Meaningless for a leader.
+    /// Returns the full duration of the current election timeout, in microseconds. The value is
+    /// meaningless on a leader.
     pub fn election_timeout_us(&self) -> u64 {
         self.election_timeout_us
     }
 
-    /// As leader: what it knows of each follower. Empty otherwise.
+    /// Returns the replication state of each follower, or an empty slice if this server is not the
+    /// leader.
     pub fn followers(&self) -> &[Progress] {
         match &self.role {
             RoleState::Leader(leader) => &leader.followers,
@@ -139,8 +147,8 @@ impl<C, O> Server<C, O> {
         }
     }
 
-    /// As candidate: the answers heard so far, as voter and whether it voted
-    /// for this server. Empty otherwise.
+    /// Returns the replies counted in the current election or PreVote round, as `(voter, granted)`
+    /// pairs. The iterator is empty if this server is not campaigning.
     pub fn votes(&self) -> impl Iterator<Item = (ServerId, bool)> + '_ {
         let votes = match &self.role {
             RoleState::PreCandidate { votes } | RoleState::Candidate { votes } => votes.as_slice(),
@@ -149,8 +157,8 @@ impl<C, O> Server<C, O> {
         votes.iter().map(|vote| (vote.voter, vote.granted))
     }
 
-    /// Messages that wait until a write is durable, because they promise what
-    /// it writes.
+    /// Returns the messages that are held back until a write is durable, each with the ID of that
+    /// write.
     pub fn held(&self) -> impl Iterator<Item = (WriteId, &Message<C>)> {
         let durable = self.durability.durable();
         let held = self

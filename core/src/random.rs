@@ -1,8 +1,8 @@
-//! Election timeouts need to differ between servers (§5.2), and nothing else
-//! here is random. The caller brings the seed, so a run can be repeated.
+//! A small seeded RNG for election timeouts (§5.2) and read IDs. The application supplies the seed,
+//! so runs are reproducible.
 
-/// `SplitMix64` (Steele, Lea and Flood 2014): the n-th draw is a function of seed
-/// and n alone.
+/// The `SplitMix64` generator (Steele, Lea and Flood, 2014). Its nth output depends only on the
+/// seed and n.
 #[derive(Clone, Debug)]
 pub(crate) struct Random {
     seed: u64,
@@ -14,15 +14,15 @@ impl Random {
         Random { seed, draws: 0 }
     }
 
-    /// A number from `low` to `high`, both included.
+    /// Returns a uniformly distributed number in `low..=high`.
     pub(crate) fn between(&mut self, low: u64, high: u64) -> u64 {
         self.draws = self.draws.wrapping_add(1);
         let draw = mix(self
             .seed
             .wrapping_add(self.draws.wrapping_mul(0x9E37_79B9_7F4A_7C15)));
         let span = u128::from(high.saturating_sub(low)).saturating_add(1);
-        // The high half of the product is uniform enough for a timeout: its
-        // bias is below span / 2^64.
+        // Multiply and shift without rejection sampling. The bias is below span / 2^64, which is
+        // negligible for timeouts.
         let offset = u128::from(draw).saturating_mul(span) >> 64;
         low.saturating_add(offset as u64)
     }
@@ -40,7 +40,7 @@ mod tests {
 
     #[test]
     fn the_generator_is_the_published_one() {
-        // The first outputs of SplitMix64 for seed 1234567.
+        // Reference outputs of `SplitMix64` for seed 1234567.
         let mut random = Random::new(1_234_567);
         let draws = [(); 3].map(|()| random.between(0, u64::MAX));
         assert_eq!(

@@ -1,5 +1,9 @@
-//! Linearizable reads without writing to the log: ReadIndex and leases
-//! (dissertation 6.4).
+//! Linearizable reads that bypass the log, using ReadIndex or a leader lease (dissertation 6.4).
+//!
+//! A read must see every write that completed before it started. The leader records its commit
+//! index as the *read index* and then proves that it is still the leader, either with a fresh round
+//! of heartbeats or with an unexpired lease. The read is served once the state machine has applied
+//! the read index. A follower gets the read index from the leader and serves the read itself.
 
 use core::fmt;
 
@@ -13,24 +17,25 @@ use crate::rule::Rule;
 use crate::server::Server;
 use crate::types::{Index, ReadId, Round, ServerId, Term, Time};
 
-/// How a read becomes linearizable.
+/// The protocol that makes a read linearizable.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum ReadKind {
-    /// The leader asks a quorum whether it still leads; a follower asks the
-    /// leader. Needs no clock (dissertation 6.4).
+    /// ReadIndex (dissertation 6.4): the leader confirms its leadership with a quorum, and a
+    /// follower asks the leader. This does not depend on clocks.
     Index,
-    /// The leader trusts that no other was elected within an election timeout of
-    /// the last quorum. Needs clocks that drift no more than
-    /// [`max_clock_drift_ppm`](crate::Config::max_clock_drift_ppm) (dissertation 6.4.1). Only
-    /// the leader has one: others refuse.
+    /// Lease read (dissertation 6.4.1): the leader skips the confirmation if a quorum has
+    /// acknowledged it within the last election timeout.
+    ///
+    /// This is safe only if clock drift stays within
+    /// [`max_clock_drift_ppm`](crate::Config::max_clock_drift_ppm). Followers refuse lease reads.
     Lease,
 }
 
-/// A read that is not answered yet.
+/// A read that has not been served or refused yet.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PendingRead {
-    /// Who asked: this server's caller, or a follower's by its own name for it.
+    /// The requester, either the local application or a follower, with its ID for the read.
     pub(crate) origin: Origin,
     pub(crate) deadline: Time,
     pub(crate) stage: Stage,
@@ -44,20 +49,22 @@ pub(crate) enum Origin {
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Stage {
-    /// The leader was asked.
+    /// Waiting for the leader's reply to ReadIndex.
     Forwarded,
-    /// A quorum must answer a round that began after the read did.
+    /// Waiting for a quorum to acknowledge `round`, whose messages were sent after the read
+    /// started.
     Confirming { round: Round, index: Index },
-    /// The state machine must have applied this.
+    /// Waiting for the state machine to apply `index`.
     Applying { index: Index },
 }
 
-/// Where the names of reads begin. An answer can be on its way for longer than the
-/// server that asked lives: each start of it uses other names, so that it is not
-/// taken for the answer to a later question.
+/// Returns the value after which this server's read IDs start.
+///
+/// A ReadIndex reply can be delayed across a restart. Each start therefore uses a different random
+/// range of IDs, so that an old reply is not mistaken for the reply to a new read.
 pub(crate) fn names_begin_at(term: Term, seed: u64) -> ReadId {
     if term == Term(0) {
-        // It never asked anybody.
+        // A server in term 0 cannot have sent a ReadIndex request.
         return ReadId(0);
     }
     let high = Random::new(!seed).between(1, u32::MAX.into());
@@ -65,8 +72,16 @@ pub(crate) fn names_begin_at(term: Term, seed: u64) -> ReadId {
 }
 
 impl<C: Command, O: Observer> Server<C, O> {
-    /// A client wants to read. Every read ends in an [`Output::Read`] or an
-    /// [`Output::ReadRefused`] of this name, or is refused here.
+    /// Starts a linearizable read and returns its ID.
+    ///
+    /// [`Server::poll`] later returns exactly one [`Output::Read`] or [`Output::ReadRefused`] with
+    /// that ID.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`ReadRefusal`] if too many reads are pending, if no leader is known, or if this
+    /// server cannot serve the read: for example, it is a witness, or a lease read has no valid
+    /// lease.
     pub fn read(&mut self, now: Time, kind: ReadKind) -> Result<ReadId, ReadRefusal> {
         self.set_now(now);
         if self.reads.len() as u64 >= self.config.max_pending_reads {
@@ -77,8 +92,8 @@ impl<C: Command, O: Observer> Server<C, O> {
                 None => Stage::Applying {
                     index: self.read_index(),
                 },
-                // The order to take over may still arrive at the other server, in this
-                // term at any time: a quorum says whether this one leads.
+                // The target of an aborted transfer may still receive TimeoutNow at any time in
+                // this term. The lease is unsafe, so fall back to ReadIndex.
                 Some(ReadRefusal::LeadershipTransferred) if leader.transfer.is_none() => {
                     self.confirming()
                 }
@@ -107,8 +122,9 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(read)
     }
 
-    /// A witness has no state machine to read from. Neither has a server that
-    /// was one, until a snapshot brings what it lacks.
+    /// Returns whether this server has all commands, and thus a state machine to read from.
+    ///
+    /// This is `false` for a witness, and for a former witness until it installs a full snapshot.
     pub fn has_commands(&self) -> bool {
         !self.lacks_commands && !self.configuration().is_witness(self.config.id)
     }
@@ -122,13 +138,13 @@ impl<C: Command, O: Observer> Server<C, O> {
         });
         if let Stage::Confirming { round, index } = stage {
             self.note(Note::ReadWaits { index, round });
-            // Alone, a leader is its own quorum.
+            // A sole voter is its own quorum, so it can confirm immediately.
             self.confirm_round();
         }
     }
 
-    /// What a read has to see: all that is committed, and, since a new leader
-    /// does not know what that is, everything up to its first own entry.
+    /// Returns the index that a new read must see. This is at least the first entry of the leader's
+    /// term, because a new leader's commit index may be out of date.
     fn read_index(&self) -> Index {
         match &self.role {
             RoleState::Leader(leader) if self.config.keeps(Rule::ReadOwnTerm) => {
@@ -138,8 +154,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// The read waits for a round of which no message has left yet. A leader that is its
-    /// own quorum has confirmed even such a round, maybe before the read came.
+    /// Assigns a read to a round in which no message has been sent yet, starting a new round if
+    /// necessary.
+    ///
+    /// A sole voter may have confirmed even an unused round before the read arrived, so a confirmed
+    /// round is never reused.
     fn confirming(&mut self) -> Stage {
         let index = self.read_index();
         let is_over = |leader: &Leader| leader.round_in_use || leader.round <= leader.confirmed.0;
@@ -185,7 +204,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.note(Note::ReadConfirmed { read, index });
     }
 
-    /// A quorum answered this round: the reads that began before it are safe.
+    /// Confirms the reads that were waiting for a round up to `confirmed`, which a quorum has
+    /// acknowledged.
     pub(crate) fn confirm_reads(&mut self, confirmed: Round) {
         let mut replies = alloc::vec::Vec::new();
         let mut notes = alloc::vec::Vec::new();
@@ -217,7 +237,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// What is confirmed and applied, or refused, and not yet told.
+    /// Returns the next read that is refused or ready to be served.
     pub(crate) fn next_read(&mut self) -> Option<Output<C>> {
         if !self.reads.is_empty() && !self.has_commands() {
             self.refuse_reads();
@@ -240,8 +260,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         Some(Output::Read { read, index })
     }
 
-    /// This server leads no more, or follows somebody else: what it asked, and
-    /// what it was asked, has no answer.
+    /// Refuses all unconfirmed reads after a change of role or leader. Confirmed reads remain
+    /// valid.
     pub(crate) fn abandon_reads(&mut self) {
         let mut refused = alloc::vec::Vec::new();
         self.reads.retain(|pending| {
@@ -256,7 +276,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// There is nothing left to read from.
+    /// Refuses all pending reads, because this server no longer has a state machine to read from.
     fn refuse_reads(&mut self) {
         let leader = self.leader();
         while let Some(pending) = self.reads.pop_front() {
@@ -289,9 +309,9 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 }
 
-/// Leases.
+/// Leases and pending reads.
 impl<C, O> Server<C, O> {
-    /// Why a leader must not rely on its lease now; `None` when it may.
+    /// Returns the reason why a lease read cannot be served now, if any.
     pub(crate) fn lease_refusal(&self) -> Option<ReadRefusal> {
         if !self.config.lease_reads {
             return Some(ReadRefusal::LeaseDisabled);
@@ -310,8 +330,11 @@ impl<C, O> Server<C, O> {
         }
     }
 
-    /// As leader with a lease: until when no other leader can have been elected,
-    /// by this server's clock.
+    /// Returns the time at which the leader's lease expires, on this server's clock. No other
+    /// leader can be elected before then.
+    ///
+    /// Returns `None` if this server is not the leader, has not acquired a lease, or gave it up for
+    /// a leadership transfer.
     pub fn lease_until(&self) -> Option<Time> {
         let RoleState::Leader(leader) = &self.role else {
             return None;
@@ -325,8 +348,8 @@ impl<C, O> Server<C, O> {
         Some(start.after_us(self.config.lease_us()))
     }
 
-    /// The reads of this server's caller that wait, in the order in which they
-    /// came. [`Server::read_status`] says what for.
+    /// Returns the IDs of the pending reads started on this server, oldest first.
+    /// [`Server::read_status`] shows what each is waiting for.
     pub fn waiting_reads(&self) -> impl Iterator<Item = ReadId> + '_ {
         self.reads
             .iter()
@@ -336,38 +359,39 @@ impl<C, O> Server<C, O> {
             })
     }
 
-    /// How many reads wait, those of followers included.
+    /// Returns the number of pending reads, including those forwarded by followers.
     pub fn pending_reads(&self) -> usize {
         self.reads.len()
     }
 }
 
-/// Why a read was refused. Nothing is known about what it would have returned.
+/// The reason that a read was refused.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum ReadRefusal {
-    /// Only a leader can answer it, or knows how.
+    /// This server can neither serve the read nor forward it to a leader.
     NotLeader {
-        /// Who leads, as far as this server knows: ask there.
+        /// The current leader, if known. Retry there.
         leader: Option<ServerId>,
     },
-    /// `max_pending_reads` wait already.
+    /// The number of pending reads has reached `max_pending_reads`.
     TooManyReads,
-    /// `lease_reads` is off.
+    /// A lease read was requested, but `lease_reads` is off.
     LeaseDisabled,
-    /// No quorum has answered for so long that there could be another leader.
+    /// No quorum has acknowledged the leader recently, so another leader may exist.
     LeaseExpired,
-    /// The leader hands, or tried to hand, leadership to another server, which
-    /// may be elected although this one is alive.
+    /// A leadership transfer has invalidated the lease, because its target can be elected while
+    /// this leader is still alive.
     LeadershipTransferred,
-    /// The server that was to answer does not lead any more.
+    /// Leadership changed before the read was confirmed.
     LeadershipLost,
-    /// The server that was asked does not lead, or has too much to do.
+    /// The read was forwarded to a server that is no longer the leader or has too many pending
+    /// reads.
     LeaderRefused {
-        /// Who was asked.
+        /// The server that refused the read.
         leader: ServerId,
     },
-    /// Nobody answered for `read_timeout_us`.
+    /// The read did not complete within `read_timeout_us`.
     TimedOut,
 }
 

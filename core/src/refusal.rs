@@ -1,5 +1,4 @@
-//! Why a server could not start, and why it refused a proposal or a change of the
-//! configuration.
+//! Errors from starting a server, proposing a command and changing the configuration.
 
 use core::fmt;
 
@@ -7,13 +6,13 @@ use crate::config::ConfigError;
 use crate::configuration::DisjointQuorums;
 use crate::types::{Index, Position, ServerId, Term};
 
-/// Why a server could not start.
+/// An error returned by [`Server::new`](crate::Server::new).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum NewServerError {
-    /// Its settings make no sense.
+    /// The settings are invalid.
     Config(ConfigError),
-    /// What its disk holds cannot have been written by a correct server.
+    /// The saved state is inconsistent, so a correct server cannot have written it.
     Restore(RestoreError),
 }
 
@@ -28,29 +27,29 @@ impl fmt::Display for NewServerError {
 
 impl core::error::Error for NewServerError {}
 
-/// Why a proposal was refused. Nothing was appended.
+/// The reason that a proposal was refused. Nothing was appended to the log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum ProposeRefusal {
-    /// Only leaders take commands (§8).
+    /// This server is not the leader (§8).
     NotLeader {
-        /// Who leads, as far as this server knows: ask there.
+        /// The current leader, if known. Retry there.
         leader: Option<ServerId>,
     },
     /// The command exceeds `max_command_bytes`.
     TooLarge {
-        /// Its size.
+        /// The command's size.
         size_bytes: u64,
     },
-    /// `max_uncommitted_entries` wait already: try again later.
+    /// The number of uncommitted entries has reached `max_uncommitted_entries`. Retry later.
     TooManyUncommitted,
-    /// `max_uncommitted_bytes` wait already: try again later.
+    /// The uncommitted commands would exceed `max_uncommitted_bytes`. Retry later.
     TooManyUncommittedBytes,
-    /// `max_log_entries` are in the log: take a snapshot.
+    /// The log has reached `max_log_entries`. Take a snapshot to compact it.
     LogFull,
-    /// Leadership is being handed on: ask the next leader.
+    /// A leadership transfer is in progress. Retry on the next leader.
     TransferUnderWay {
-        /// Who that will be, if all goes well.
+        /// The intended new leader.
         target: ServerId,
     },
 }
@@ -83,56 +82,56 @@ impl fmt::Display for ProposeRefusal {
 
 impl core::error::Error for ProposeRefusal {}
 
-/// Why a change of the configuration was refused. Nothing was appended.
+/// The reason that a membership change was refused. Nothing was appended to the log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum ChangeRefusal {
-    /// Only leaders change the configuration.
+    /// This server is not the leader.
     NotLeader {
-        /// Who leads, as far as this server knows: ask there.
+        /// The current leader, if known. Retry there.
         leader: Option<ServerId>,
     },
-    /// The leader has not committed an entry of its own term yet, and may not
-    /// know of another change that is under way.
+    /// The leader has not committed an entry from its own term yet, so it may be unaware of a
+    /// change that an earlier leader started.
     NothingCommittedYet {
-        /// The entry that has to be committed.
+        /// Index of the entry that must be committed first.
         first: Index,
     },
-    /// The change before is not committed yet.
+    /// The previous change is not committed yet.
     AnotherUnderWay {
-        /// Its entry.
+        /// Index of the previous change's entry.
         index: Index,
     },
-    /// Leadership is being handed on.
+    /// A leadership transfer is in progress.
     TransferUnderWay,
-    /// The server would be a voter without having the log: make it a learner
-    /// first, and wait until it has caught up.
+    /// A new voter has not caught up with the log. Add it as a learner first and wait for it to
+    /// catch up.
     NotCaughtUp {
-        /// The server.
+        /// The lagging server.
         server: ServerId,
-        /// The round in which it is, if it is a learner.
+        /// Its current catch-up round, if it is a learner.
         round: Option<u32>,
     },
-    /// The configuration is so already, and committed: a repeated change was done.
+    /// The committed configuration already reflects the change. For a retried change, this means
+    /// success.
     NoEffect,
-    /// A joint configuration has to end first.
+    /// The cluster must leave its joint configuration first.
     Joint,
-    /// There is no joint configuration to end.
+    /// There is no joint configuration to leave.
     NotJoint,
-    /// What a witness has is no log to lead with, and the other way round:
-    /// remove it, and add it under a new name.
+    /// The change would convert a server to or from a witness, which stores a different kind of
+    /// log. Remove the server and add it back under a new ID.
     WitnessStays {
-        /// The server.
+        /// The server that would be converted.
         server: ServerId,
     },
-    /// Of the voters that would be, none has all commands as far as the leader
-    /// knows: they are witnesses, or were. Nobody could lead, and what the others
-    /// leave with would be lost.
+    /// As far as the leader knows, every remaining voter is or was a witness. None could become
+    /// leader, and the commands on the departing servers would be lost.
     NobodyCouldLead,
-    /// In one step, these two quorums could decide without knowing of each
-    /// other: go by joint consensus.
+    /// The old and new configurations have disjoint quorums, so a single-step change is unsafe. Use
+    /// joint consensus.
     Disjoint(DisjointQuorums),
-    /// It would be no configuration.
+    /// The resulting configuration would be invalid.
     Configuration(ConfigurationError),
 }
 
@@ -179,28 +178,28 @@ impl fmt::Display for ChangeRefusal {
 
 impl core::error::Error for ChangeRefusal {}
 
-/// Why a configuration was refused.
+/// An error caused by an invalid cluster configuration.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum ConfigurationError {
-    /// Nobody could ever be elected.
+    /// There are no voters.
     NoVoters,
-    /// Server ids start at 1.
+    /// A server ID is zero. IDs start at 1.
     IdIsZero,
-    /// A server is named twice and would count twice.
+    /// A server is listed twice, or as both a voter and a learner.
     Twice,
-    /// A witness is a voter.
+    /// A witness is not one of the voters.
     WitnessWithoutVote,
-    /// Nobody would keep any command.
+    /// No voter would have the commands that a leader needs.
     OnlyWitnesses,
-    /// A quorum has at least one voter and at most all.
+    /// A quorum size is zero or exceeds the number of voters.
     QuorumSize,
-    /// Nobody listens to this server any more.
+    /// A member is locked out and cannot rejoin.
     LockedOut {
-        /// The server.
+        /// The locked-out server.
         server: ServerId,
     },
-    /// These two quorums could decide without knowing of each other.
+    /// The quorum sizes allow two disjoint quorums, which could make conflicting decisions.
     Disjoint(DisjointQuorums),
 }
 
@@ -241,33 +240,33 @@ impl fmt::Display for DisjointQuorums {
 
 impl core::error::Error for ConfigurationError {}
 
-/// Why a log that came from a disk was refused.
+/// An inconsistency in a server's saved state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum RestoreError {
-    /// The entries do not count up from 1, or from where the snapshot ends.
+    /// The entries are not contiguous from index 1 or from the end of the snapshot.
     Gap {
-        /// The index that was found instead of the expected one.
+        /// Index of the first entry after the gap.
         at: Index,
     },
-    /// An entry's term is zero or lower than the one before it.
+    /// An entry's term is zero or is lower than the previous entry's.
     TermDecreases {
         /// The entry's index.
         at: Index,
     },
-    /// An entry's term is higher than the saved current term: the term is
-    /// always written with, or before, the first entry of that term.
+    /// The last entry's term is higher than the saved term. A term is always persisted before or
+    /// with its first entry.
     TermAhead {
-        /// The last entry.
+        /// Position of the last entry.
         last: Position,
-        /// The saved current term.
+        /// The saved term.
         term: Term,
     },
-    /// The state machine says that it applied entries that the log does not have.
+    /// The applied index is past the end of the log.
     AppliedBeyondLog {
-        /// What it says.
+        /// The saved applied index.
         applied: Index,
-        /// The last entry.
+        /// Position of the last entry.
         last: Position,
     },
 }

@@ -1,5 +1,9 @@
-//! The leader's side of log replication, and the commit rule: §5.3 and §5.4.2 of
-//! the paper.
+//! The leader's side of log replication (§5.3) and the commit rule (§5.4.2).
+//!
+//! Proposals and replies only update state and flag that replication is due. Requests are built
+//! when the application polls, so entries that were proposed together are sent in one batch. The
+//! leader writes to its own disk in parallel with replication, and counts itself toward a quorum
+//! only for entries that are durable.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -15,23 +19,58 @@ use crate::rule::Rule;
 use crate::server::Server;
 use crate::types::{Index, Position, Round, ServerId, Time};
 
-/// What a follower may be sent now.
+/// Parameters for sending to one follower during a replication pass.
 #[derive(Clone, Copy)]
 struct Turn {
-    /// The last entry.
+    /// Last index that the follower may receive.
     last: Index,
     window: Window,
     round: Round,
     to_witness: bool,
-    /// How many snapshots come before one for this follower.
+    /// Number of snapshot slots that are in use or reserved for another follower.
     snapshots: u32,
 }
 
-/// Sending.
+/// Sending requests.
 impl<C: Command, O: Observer> Server<C, O> {
-    /// A client wants this command replicated. The answer is where it stands in
-    /// the log: when the entry applied at that index has that term, it is this
-    /// one; when it has another, this one was overwritten and never happened.
+    /// Proposes a command for replication and returns the position of its log entry.
+    ///
+    /// The command is not committed yet. Wait for [`Output::Apply`](crate::Output::Apply) to cover
+    /// the returned index. If the entry there has the returned term, the command has succeeded. If
+    /// it has another term, the command was overwritten and will never take effect.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`ProposeRefusal`] if this server is not the leader, is transferring leadership,
+    /// or would exceed a configured limit.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use raftworks_core::{Config, Configuration, Output, ProposalStatus, Saved};
+    /// use raftworks_core::{Server, ServerId, Time};
+    ///
+    /// // Handles outputs, treating every write as instantly durable.
+    /// fn drive(server: &mut Server<Vec<u8>>) {
+    ///     while let Some(output) = server.poll() {
+    ///         if let Output::Write(write) = output {
+    ///             server.written(Time(0), write.id).unwrap();
+    ///         }
+    ///     }
+    /// }
+    ///
+    /// let voters = Configuration::new(vec![ServerId(1)])?;
+    /// let mut server: Server<Vec<u8>> =
+    ///     Server::new(Config::new(ServerId(1)), voters, Saved::default(), 1, Time(0))?;
+    /// server.campaign(Time(0));
+    /// drive(&mut server);
+    ///
+    /// let position = server.propose(Time(0), b"x=7".to_vec())?;
+    /// assert_eq!(server.proposal_status(position), ProposalStatus::Pending);
+    /// drive(&mut server);
+    /// assert_eq!(server.proposal_status(position), ProposalStatus::Committed);
+    /// # Ok::<(), Box<dyn core::error::Error>>(())
+    /// ```
     pub fn propose(&mut self, now: Time, command: C) -> Result<Position, ProposeRefusal> {
         self.set_now(now);
         let size_bytes = command.size_bytes();
@@ -66,7 +105,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Appends an entry of this leader's term.
+    /// Appends a new entry in the current term and returns its position.
     pub(crate) fn append_own(&mut self, payload: Payload<C>) -> Position {
         let may = self.is_leader() || !self.config.keeps(Rule::LeaderAppends);
         debug_assert!(may, "only leaders create entries");
@@ -92,21 +131,21 @@ impl<C: Command, O: Observer> Server<C, O> {
         });
         if let Some(configuration) = configuration {
             self.configuration_appended(position.index, &configuration);
-            // With fewer voters, what was not committed may be now.
+            // The new configuration may have a smaller quorum, which can commit pending entries.
             self.advance_commit();
         }
         position
     }
 
-    /// §5.2: each follower hears from the leader before it could time out.
+    /// Schedules a heartbeat to every follower and restarts the heartbeat timer (§5.2).
     pub(crate) fn send_heartbeats(&mut self) {
         self.begin_round();
         self.confirm_round();
         self.deadline = self.now.after_us(self.config.heartbeat_interval_us);
     }
 
-    /// Why a leader is of no use any more: no quorum answers it (dissertation 6.2), or its
-    /// disk does not write.
+    /// Returns the reason for the leader to step down, if any: it has lost contact with a quorum
+    /// (dissertation 6.2) or its disk has stalled.
     pub(crate) fn why_step_down(&self) -> Option<StepDownReason> {
         let patience = self.config.election_timeout_max_us;
         let is_over = |since: Time| since.after_us(patience) <= self.now;
@@ -118,7 +157,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         stalled.then_some(StepDownReason::DiskStalled)
     }
 
-    /// Gives every follower what it may have now.
+    /// Sends each follower as much as flow control allows.
     pub(crate) fn replicate(&mut self) {
         self.replication_due = false;
         let window = Window::of(&self.config);
@@ -129,7 +168,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             return;
         };
         let round = leader.round;
-        // Taken out while messages are made, since those need the whole server.
+        // Move the followers out temporarily, because building messages borrows all of `self`.
         let mut taken = core::mem::take(&mut leader.followers);
         let mut sent = false;
         let mut line = self.snapshot_line(&taken);
@@ -144,7 +183,8 @@ impl<C: Command, O: Observer> Server<C, O> {
                 snapshots: line.before(follower.id()),
             };
             let was = follower.mode();
-            // Each message takes a place in the window, so this ends.
+            // Terminates because each message clears the pending heartbeat or uses up part of the
+            // window.
             while follower.wants_message(turn.last, window) {
                 sent = true;
                 self.send_to(follower, turn);
@@ -159,23 +199,25 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// The last entry that a witness may have: one that is on the disk of a server
-    /// that can lead when this one fails. Otherwise an entry could be left on
-    /// witnesses alone, and they would refuse their votes to everybody who could.
+    /// Returns the last index that may be sent to witnesses: the last one that is durable on a
+    /// server eligible to lead.
+    ///
+    /// Otherwise an entry could survive only on witnesses, which would then refuse to vote for any
+    /// eligible candidate.
     fn last_for_witnesses(&self) -> Index {
         let configuration = self.configuration();
         let can_lead = |id| configuration.is_voter(id) && !configuration.is_witness(id);
         if can_lead(self.config.id) {
             return self.durability.stable();
         }
-        // This one leaves with the change that is under way.
+        // The pending change makes this leader ineligible, so its own copy does not count.
         let others = self.followers().iter().filter(|f| can_lead(f.id()));
         let known = others.map(Progress::match_index).max();
         known.unwrap_or_default()
     }
 
-    /// Who gets a snapshot, and who is next. A follower that does not answer takes no turn
-    /// from another one.
+    /// Builds the snapshot queue. Unresponsive followers are left out, so that they cannot hold a
+    /// slot.
     fn snapshot_line(&self, followers: &[Progress]) -> Line {
         let patience = self.config.election_timeout_max_us;
         let behind = followers.iter().filter(|f| f.mode() != Mode::Replicate);
@@ -216,8 +258,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.send(follower.id(), body);
     }
 
-    /// Keeps a follower calm without asking about its log: the place before the
-    /// first entry is in every log.
+    /// Sends a heartbeat that passes any consistency check, by using index 0 as the previous entry.
     pub(crate) fn send_bare_heartbeat(&mut self, follower: &mut Progress, round: Round) {
         let previous = Position::default();
         follower.sent(previous.index, None);
@@ -230,7 +271,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.send(follower.id(), body);
     }
 
-    /// As many entries as one message may carry, and at least one; and their bytes.
+    /// Returns a batch of entries starting at `first`, and the size of their commands. The batch
+    /// respects the message limits, but an oversized first entry is still included.
     fn entries_from(&self, first: Index, turn: Turn) -> (Vec<Entry<C>>, u64) {
         let available = turn.last.next().0.saturating_sub(first.0);
         let count = available.min(self.config.max_entries_per_message);
@@ -252,16 +294,16 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 }
 
-/// Hearing.
+/// Handling replies.
 impl<C: Command, O: Observer> Server<C, O> {
-    /// A follower answered: it is alive, and follows this leader since the round
-    /// began. `None` for strangers.
+    /// Records that a follower still accepted this leader in `round`, and returns its progress.
+    /// Returns `None` for an unknown sender or if this server is not the leader.
     pub(crate) fn hear_from(&mut self, from: ServerId, round: Round) -> Option<&mut Progress> {
         let now = self.now;
         let RoleState::Leader(leader) = &mut self.role else {
             return None;
         };
-        // A round that was never begun is a liar's.
+        // Only a faulty follower can acknowledge a round that has not started.
         let round = round.min(leader.round);
         let place = leader.followers.iter().position(|f| f.id() == from)?;
         if leader.followers.get_mut(place)?.heard(now, round) {
@@ -292,11 +334,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         } else {
             sent.max(match_index)
         };
-        // Late acknowledgements, where they count, may speak of entries that are gone.
+        // If a disabled rule lets stale acknowledgements count, they may refer to truncated
+        // entries.
         self.matched(from, known.min(last));
     }
 
-    /// The round that is on.
+    /// Returns the leader's current round, or zero if this server is not the leader.
     pub(crate) fn round(&self) -> Round {
         match &self.role {
             RoleState::Leader(leader) => leader.round,
@@ -304,7 +347,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// A follower has the log up to here, durably.
+    /// Records that a follower has persisted the log up to `match_index`, and advances the commit
+    /// index and any leadership transfer.
     pub(crate) fn matched(&mut self, from: ServerId, match_index: Index) {
         let (now, last) = (self.now, self.log.last().index);
         let patience = self.config.election_timeout_min_us;
@@ -332,7 +376,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 follower: from,
                 match_index,
             });
-            // Witnesses may wait for it.
+            // Witnesses may now be allowed to receive more entries.
             self.replication_due |= self.configurations.has_witnesses(self.commit);
             if match_index > self.commit {
                 self.advance_commit();
@@ -351,8 +395,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         hint: Position,
         round: Round,
     ) {
-        // What lies above this place cannot be shared: there, one of the two
-        // logs has a higher term than the other can have.
+        // The logs cannot match above this index, because one of them has a higher term there than
+        // the other can have.
         let agreement = if hint.index < self.log.base().index {
             hint.index
         } else {
@@ -396,17 +440,18 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Later messages can be told from earlier ones; nobody is asked for that.
+    /// Increments the round without scheduling heartbeats, so that later requests can be told from
+    /// earlier ones.
     fn mark_round(&mut self) {
         if let RoleState::Leader(leader) = &mut self.role {
             leader.round = leader.round.next();
-            // A read that begins now must not wait for it.
+            // No heartbeats are scheduled for this round, so a new read must start its own.
             leader.round_in_use = true;
         }
     }
 
-    /// §5.3, §5.4.2: an entry is committed once a quorum has it durably, if it
-    /// is of the leader's own term; with it, all before it are.
+    /// Advances the commit index to the highest entry that a quorum has persisted, provided that
+    /// the entry is from the current term (§5.3, §5.4.2).
     pub(crate) fn advance_commit(&mut self) {
         let RoleState::Leader(leader) = &self.role else {
             return;
@@ -421,7 +466,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let configuration = &self.configurations.latest().1;
         let fewer = (!self.config.keeps(Rule::CommitMajority)).then(|| configuration.one_less());
         let configuration = fewer.as_ref().unwrap_or(configuration);
-        // Mostly too few have more, and the rest need not be looked at.
+        // Fast path: usually too few servers are past the commit index to form a quorum.
         let further = followers.iter().filter(|f| f.match_index() > self.commit);
         let further = further
             .count()
@@ -436,7 +481,7 @@ impl<C: Command, O: Observer> Server<C, O> {
             let follower = followers.iter().find(|follower| follower.id() == id);
             follower.map_or(Index::ZERO, Progress::match_index)
         });
-        // Only a leader that believes too much counts what it does not have.
+        // A match index can exceed the log only if a rule is disabled.
         let index = index.min(self.log.last().index);
         if index <= self.commit {
             return;
@@ -459,7 +504,7 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 
     fn count_as_committed(&mut self, index: Index) {
-        // With the whole log committed, no uncommitted bytes remain: subtract them all.
+        // If the whole log is committed, reset the count instead of summing entry sizes.
         let bytes = if index == self.log.last().index {
             u64::MAX
         } else {
@@ -471,9 +516,14 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Lets a follower count again that lost what it had acknowledged. Only do
-    /// so when it is certain that what it forgot, votes included, is harmless:
-    /// the safe way is to remove it and to add it under a new name.
+    /// Lets a follower that lost acknowledged entries count toward commits again.
+    ///
+    /// **This can violate safety.** Use it only if you are sure that the lost state, including
+    /// votes, no longer matters. The safe alternative is to remove the server and add it back under
+    /// a new ID.
+    ///
+    /// Returns `false` if this server is not the leader or the follower is not in
+    /// [`Mode::Regressed`].
     pub fn readmit(&mut self, id: ServerId) -> bool {
         let last = self.log.last().index;
         let RoleState::Leader(leader) = &mut self.role else {

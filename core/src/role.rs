@@ -1,4 +1,4 @@
-//! What a server currently is, and what it remembers only while it is that.
+//! Server roles and the volatile state that belongs to each.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -7,22 +7,22 @@ use crate::progress::Progress;
 use crate::transfer::Transfer;
 use crate::types::{Index, Round, ServerId, Time};
 
-/// The states of a server (§5.1; the second one is PreVote's, dissertation 9.6).
+/// The role of a server (§5.1).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
 pub enum Role {
-    /// Answers requests.
+    /// Responds to requests from leaders and candidates.
     Follower,
-    /// Asks for votes.
+    /// Requests votes in order to become leader.
     Candidate,
-    /// Handles clients and replicates its log.
+    /// Handles client requests and replicates its log.
     Leader,
-    /// Asks whether asking for votes could succeed.
+    /// Runs a PreVote round to find out whether it could win an election (dissertation 9.6).
     PreCandidate,
 }
 
-/// The role with its own memory, which a change of role throws away.
+/// A role together with its volatile state, which is discarded when the role changes.
 #[derive(Clone, Debug)]
-// A plain tag: one that is hidden in the fields takes longer to read, and it is read all the time.
+// Use an explicit tag: the role is checked constantly, and a niche-encoded tag is slower to decode.
 #[repr(u8)]
 pub(crate) enum RoleState {
     Follower { leader: Option<ServerId> },
@@ -31,32 +31,33 @@ pub(crate) enum RoleState {
     Leader(Leader),
 }
 
-/// A vote that a candidate heard of.
+/// A reply to a vote or pre-vote request.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Vote {
     pub(crate) voter: ServerId,
     pub(crate) granted: bool,
 }
 
-/// What only a leader remembers.
+/// Volatile state on a leader.
 #[derive(Clone, Debug)]
 pub(crate) struct Leader {
     pub(crate) followers: Vec<Progress>,
-    /// Its first entry. Once this is committed, so is everything before.
+    /// Index of the first entry in this term. Committing it also commits all earlier entries.
     pub(crate) first: Index,
-    /// The current round of questions, and whether any message of it has left.
+    /// The current round. `round_in_use` is set once new reads can no longer join it, normally
+    /// because one of its messages has been sent.
     pub(crate) round: Round,
     pub(crate) round_in_use: bool,
-    /// When rounds began that a quorum has not answered yet.
+    /// Start times of the rounds that a quorum has not acknowledged yet.
     pub(crate) round_starts: VecDeque<(Round, Time)>,
-    /// The latest round that a quorum has answered, and when it began.
+    /// The latest round that a quorum has acknowledged, and the start time of the lease, if any.
     pub(crate) confirmed: (Round, Option<Time>),
     pub(crate) transfer: Option<Transfer>,
-    /// It asked somebody to start an election in spite of it, so that it can
-    /// never again be sure of its lease in this term.
+    /// Whether TimeoutNow has been sent. The recipient can bypass leader stickiness, so the lease
+    /// is unsafe for the rest of this term.
     pub(crate) lease_lost: bool,
     pub(crate) uncommitted_bytes: u64,
-    /// The last entry of an older term of which it said that it waits.
+    /// Highest index reported in `Note::CommitWithheld`, to avoid duplicate notes.
     pub(crate) withheld: Index,
 }
 

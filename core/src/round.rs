@@ -1,5 +1,8 @@
-//! A leader's rounds of questions: who still followed it, and since when. Reads, leases and
-//! CheckQuorum rest on them.
+//! Heartbeat rounds, which let a leader confirm that it still has the support of a quorum.
+//!
+//! Every request carries the leader's current [`Round`], and every reply echoes it. When a quorum
+//! has acknowledged a round, no other leader can have been elected before that round started.
+//! ReadIndex and leases rely on this, and CheckQuorum uses the arrival times of the same replies.
 
 use crate::entry::Command;
 use crate::note::Observer;
@@ -9,8 +12,8 @@ use crate::server::Server;
 use crate::types::Round;
 
 impl<C: Command, O: Observer> Server<C, O> {
-    /// The latest moment by which a commit quorum had answered this leader,
-    /// itself included.
+    /// Returns the latest time since which a commit quorum, counting this leader, has been heard
+    /// from.
     pub(crate) fn quorum_heard(&self) -> crate::Time {
         let RoleState::Leader(leader) = &self.role else {
             return crate::Time(0);
@@ -25,7 +28,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }))
     }
 
-    /// A new round of questions begins now: every follower is due a message.
+    /// Starts a new round and schedules a heartbeat to every follower.
     pub(crate) fn begin_round(&mut self) {
         let now = self.now;
         let RoleState::Leader(leader) = &mut self.role else {
@@ -33,7 +36,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         };
         leader.round = leader.round.next();
         leader.round_in_use = false;
-        // Rounds that nobody answered are forgotten; only a lease is the poorer.
+        // Bound the queue. Dropping an old start time can only shorten the lease.
         if leader.round_starts.len() >= 64 {
             leader.round_starts.pop_front();
         }
@@ -44,7 +47,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.replication_due = true;
     }
 
-    /// Some follower answered a later round than before: a quorum may have.
+    /// Advances the latest round that a quorum has acknowledged, which extends the lease and
+    /// confirms waiting reads.
     pub(crate) fn confirm_round(&mut self) {
         let RoleState::Leader(leader) = &mut self.role else {
             return;
@@ -54,8 +58,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         let configuration = &self.configurations.latest().1;
         let fewer = (!self.config.keeps(Rule::ReadMajority)).then(|| configuration.one_less());
         let configuration = fewer.as_ref().unwrap_or(configuration);
-        // Mostly too few have answered a later one, and the rest need not be
-        // looked at.
+        // Fast path: usually too few followers have acknowledged a newer round to form a quorum.
         let later = followers
             .iter()
             .filter(|f| f.acked_round() > leader.confirmed.0);

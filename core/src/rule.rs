@@ -1,8 +1,8 @@
 //! Rules of Raft that can be disabled (*ablated*) to show why each one is needed.
 //!
-//! Code that implements a rule calls [`Config::keeps`]. Without the `ablation` feature,
-//! that call is a constant `true` and rules cannot be disabled. With the feature,
-//! `Config::broken` lists the disabled rules. A server with a disabled rule behaves
+//! Code that implements a rule calls [`Config::rule_enabled`]. Without the `ablation` feature, that
+//! call is a constant `true` and rules cannot be disabled. With the feature,
+//! `Config::disabled_rules` lists the disabled rules. A server with a disabled rule behaves
 //! incorrectly and may reach states that Raft forbids, but it must never panic.
 
 use crate::config::Config;

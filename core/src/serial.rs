@@ -1,5 +1,5 @@
-//! What comes from a network or a disk by `serde` passes the checks of the constructors:
-//! nobody can bring a quorum of nobody.
+//! Serde support. Configurations are deserialized through their constructors, so untrusted input
+//! cannot produce an invalid one, such as a quorum of size zero.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -12,7 +12,7 @@ use crate::configuration::{Configuration, Leave, Members, Quorums};
 use crate::refusal::ConfigurationError;
 use crate::types::ServerId;
 
-/// [`Members`] before they are checked.
+/// The serialized form of [`Members`], before validation.
 #[derive(Deserialize)]
 #[serde(rename = "Members")]
 pub(crate) struct UncheckedMembers {
@@ -40,7 +40,7 @@ impl TryFrom<UncheckedMembers> for Members {
     }
 }
 
-/// A [`Configuration`] before it is checked.
+/// The serialized form of a [`Configuration`], before validation.
 #[derive(Deserialize)]
 #[serde(rename = "Configuration")]
 pub(crate) struct UncheckedConfiguration {
@@ -64,7 +64,7 @@ impl TryFrom<UncheckedConfiguration> for Configuration {
     }
 }
 
-/// Bytes as bytes, and not as a list of numbers.
+/// Serializes a `Vec<u8>` as a byte string instead of a sequence of numbers.
 pub(crate) mod bytes {
     use super::{Bytes, Deserializer, Vec};
     use serde::Serializer;
@@ -95,7 +95,7 @@ impl<'de> Visitor<'de> for Bytes {
         Ok(data)
     }
 
-    /// Formats that have no bytes write a list.
+    /// Accepts a sequence too, for formats such as JSON that have no byte strings.
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Vec<u8>, A::Error> {
         let mut data = Vec::new();
         while let Some(byte) = list.next_element()? {

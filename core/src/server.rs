@@ -1,6 +1,7 @@
-//! The server: its state, what may be done to it, and what it asks for. What it
-//! does about that is in a file each: `election`, `replication` (as leader),
-//! `append` (as follower), `apply`, `snapshot`, `membership`, `transfer` and `read`.
+//! The [`Server`] type: its state, its constructor, and the dispatch of inputs and outputs.
+//!
+//! Elections, replication, snapshots, membership changes and reads are implemented in separate
+//! `impl` blocks in their own modules.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -24,51 +25,57 @@ use crate::rule::Rule;
 use crate::snapshot::{Restoring, Snapshot};
 use crate::types::{Index, ReadId, ServerId, Term, Time, WriteId};
 
-/// The most messages that wait to be taken or for a write. What comes on top is
-/// dropped as the network might have: the protocol repeats what matters.
+/// Capacity of the outbox. Further messages are dropped, which is safe because Raft tolerates
+/// message loss.
 const MAX_WAITING_MESSAGES: usize = 4096;
 
-/// One Raft server. `C` is the command type, `O` hears its decisions.
+/// A single Raft server, implemented as a sans-IO state machine.
+///
+/// `C` is the application's [`Command`] type, and `O` is an optional [`Observer`]. See the [crate
+/// documentation](crate) for how to drive a server.
 #[derive(Clone, Debug)]
-// Each of these is so or not, whatever the others are.
+// The flags are independent of each other, not an encoded state.
 #[allow(clippy::struct_excessive_bools)]
 pub struct Server<C, O = ()> {
     pub(crate) config: Config,
     pub(crate) configurations: Configurations,
-    /// The last configuration that is known to be committed.
+    /// Index of the latest configuration known to be committed.
     pub(crate) settled: Index,
-    /// It votes, in whatever configuration may still decide, and is meant to lead.
+    /// Whether this server may start elections. Cached by `configuration_changed`.
     pub(crate) may_campaign: bool,
-    /// Somebody with an older log counts it as a voter, by an entry that it lacks.
+    /// Whether a candidate with an older log treats this learner as a voter, based on an entry that
+    /// the learner lacks.
     pub(crate) counted_as_voter: bool,
-    /// A configuration that it knew had it as a member.
+    /// Whether any configuration seen since startup included this server.
     pub(crate) belonged: bool,
-    /// It was a witness: of some commands it knows only that there were such.
+    /// Whether commands are missing from the log or snapshot because this server is or was a
+    /// witness.
     pub(crate) lacks_commands: bool,
     pub(crate) hard_state: HardState,
     pub(crate) log: Log<C>,
     pub(crate) commit: Index,
     pub(crate) applied: Index,
-    /// The application wants nothing after this one yet.
+    /// Highest index that the application is ready to apply.
     pub(crate) apply_limit: Index,
     pub(crate) role: RoleState,
     pub(crate) now: Time,
     pub(crate) started: Time,
-    /// A follower's or candidate's election timeout, a leader's next heartbeat.
+    /// Time of the leader's next heartbeat, or of any other server's election timeout.
     pub(crate) deadline: Time,
-    /// How long the current election timeout is in all.
+    /// Full duration of the current election timeout.
     pub(crate) election_timeout_us: u64,
-    /// When this term's leader was last heard from.
+    /// Time of the last message from a leader, or the start time if there has been none.
     pub(crate) leader_heard: Time,
-    /// How often back-off doubled the timeout, and whether this election added
-    /// to that already.
+    /// Number of times that backoff has doubled the election timeout. `refused_by_half` is set once
+    /// the current election has added to it.
     pub(crate) doublings: u32,
     pub(crate) refused_by_half: bool,
-    /// It tried to be elected since it last knew a leader: it prefers itself no more.
+    /// Whether the election timer has expired since the last known leader. If so, this server stops
+    /// refusing lower-priority candidates.
     pub(crate) had_its_turn: bool,
     pub(crate) random: Random,
     pub(crate) durability: Durability,
-    /// Some follower may be due a message.
+    /// Whether the next poll must check for messages to send to followers.
     pub(crate) replication_due: bool,
     pub(crate) snapshot: Option<Arc<Snapshot>>,
     pub(crate) incoming: Option<Incoming>,
@@ -76,26 +83,32 @@ pub struct Server<C, O = ()> {
     pub(crate) reads: VecDeque<PendingRead>,
     pub(crate) refused_reads: VecDeque<(ReadId, ReadRefusal)>,
     pub(crate) last_read: ReadId,
-    /// Messages, and the write after which each of them may leave.
+    /// Outgoing messages, each with the write that must be durable before it is sent.
     pub(crate) outbox: VecDeque<(WriteId, Message<C>)>,
-    /// What followers had acknowledged when it led last, which no leader may use.
+    /// Match indexes from this server's last term as leader. Used only when `Rule::ForgetMatch` is
+    /// disabled.
     #[cfg(feature = "ablation")]
     pub(crate) past_match: alloc::vec::Vec<(ServerId, Index)>,
     observer: O,
 }
 
 impl<C: Command, O: Observer + Default> Server<C, O> {
-    /// Starts a server from what its disk holds; `Saved::default()` for a new
-    /// one. `configuration` is the one that the cluster
-    /// began with, or [`Configuration::joining`] for a server that is added to
-    /// it; what the disk says about configurations comes later and counts more.
+    /// Starts a server from its saved state, or from `Saved::default()` if it is new.
     ///
-    /// `seed` spreads the election timeouts, and names the reads of this start, so that
-    /// late answers to those of an earlier one are told apart: give each server, and each
-    /// start of it, another one.
+    /// `configuration` is the configuration that the cluster was created with, or
+    /// [`Configuration::joining`] for a server that is being added. Any configuration in the saved
+    /// snapshot or log takes precedence.
     ///
-    /// What is not saved starts from nothing, as in Figure 2: the server is a
-    /// follower, and knows no leader and no commitIndex beyond its snapshot.
+    /// `seed` randomizes election timeouts and read IDs. Use a different seed for every server and
+    /// every restart, so that a delayed reply to an old read cannot be mistaken for the reply to a
+    /// new one.
+    ///
+    /// As in Figure 2, the server starts as a follower with no known leader. Its commit index
+    /// starts at the end of the snapshot or at [`Saved::applied`], whichever is higher.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if `config` is invalid or `saved` is inconsistent.
     pub fn new(
         config: Config,
         configuration: Configuration,
@@ -112,7 +125,7 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
         let last = log.last();
         let mut hard_state = saved.hard_state;
         if !config.is_raft() {
-            // Nobody kept the term with the entries, or entries of their own terms.
+            // With rules disabled, the saved term can be lower than the last entry's term.
             hard_state.term = hard_state.term.max(last.term);
         }
         let term = hard_state.term;
@@ -142,7 +155,7 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
         if let Some((first, _)) = on_disk.filter(|&(_, end)| end != last) {
             durability.log_left_over(first);
         }
-        // A state machine that is behind the snapshot begins with it.
+        // Restore the snapshot first if the state machine is behind it.
         let restoring = snapshot.as_ref().filter(|_| applied < covered);
         let partial = saved
             .partial
@@ -193,12 +206,13 @@ impl<C: Command, O: Observer + Default> Server<C, O> {
     }
 }
 
-/// What is done to a server.
+/// Inputs and outputs.
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Tells the server what time it is; whatever is due happens. That is nothing before
-    /// the [deadline](Server::deadline), and only this call does it: call it also when
-    /// messages come without a pause. Time never runs backwards for a server: an earlier
-    /// time than before counts as that one.
+    /// Advances the server's clock to `now` and fires any expired timers.
+    ///
+    /// Call this when the [deadline](Server::deadline) passes. No other method fires timers, so
+    /// call it even if messages keep arriving. Calling it early is harmless. The clock is
+    /// monotonic: a time earlier than a previous one is treated as that previous time.
     pub fn advance(&mut self, now: Time) {
         self.set_now(now);
         self.expire_reads();
@@ -215,7 +229,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// A message arrived. On an error the server is as it was.
+    /// Handles a message from another server.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`ReceiveError`] if the message is misaddressed, malformed or impossible in a
+    /// correct cluster. The server's state is then unchanged.
     #[inline]
     pub fn receive(&mut self, now: Time, message: Message<C>) -> Result<(), ReceiveError> {
         if message.to != self.config.id {
@@ -241,7 +260,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(())
     }
 
-    /// The handlers of rare messages are never inlined, so that the usual way stays short.
+    /// Dispatches a message. Handlers for rare messages are `#[inline(never)]` to keep the hot path
+    /// small.
     fn handle(&mut self, message: Message<C>) {
         let (from, term) = (message.from, message.term);
         match message.body {
@@ -255,7 +275,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 priority,
                 transfer,
             } => {
-                // Whom the leader chose is preferred to everybody.
+                // A leadership transfer overrides election priorities.
                 let priority = if transfer { u64::MAX } else { priority };
                 self.on_request_vote(from, term, Credentials { last, priority });
             }
@@ -274,8 +294,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             } => self.on_install_snapshot(from, term, (snapshot, offset, data), done, round),
             Body::ReadIndex { read } => self.on_read_index(from, read),
             Body::ReadIndexReply { read, index } => self.on_read_index_reply(from, read, index),
-            // What is of an older term no longer matters: answers to questions
-            // that nobody has any more, or orders of a leader that was replaced.
+            // The remaining messages are replies and TimeoutNow, which are ignored if they come
+            // from an earlier term.
             ref body if term == self.hard_state.term || self.counts_late(term, body) => {
                 self.handle_current(from, body);
             }
@@ -310,10 +330,11 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Starts an election now, whatever the timer says, without asking first
-    /// whether it can be won. A leader ignores it, and a server that may not
-    /// campaign, or that promised a leader not to: with leases, a leader relies on
-    /// those who answered it to be quiet for a while. Says whether it did.
+    /// Starts an election immediately, skipping PreVote, and returns whether it did.
+    ///
+    /// Does nothing if this server is already the leader or [may not
+    /// campaign](Server::may_campaign). With lease reads enabled, it also does nothing while a
+    /// leader's lease may still depend on this server.
     pub fn campaign(&mut self, now: Time) -> bool {
         self.set_now(now);
         let is_free = self.is_free_to_campaign();
@@ -323,8 +344,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         is_free
     }
 
-    /// The election timeout runs out now: with PreVote, the server asks first whether it
-    /// would be elected. Ignored like [`Server::campaign`].
+    /// Expires the election timer immediately and returns whether it did.
+    ///
+    /// This is like [`Server::campaign`] and has the same conditions, but it runs PreVote first if
+    /// that is enabled.
     pub fn time_out(&mut self, now: Time) -> bool {
         self.set_now(now);
         let is_free = self.is_free_to_campaign();
@@ -336,8 +359,8 @@ impl<C: Command, O: Observer> Server<C, O> {
 
     fn is_free_to_campaign(&self) -> bool {
         let patience = self.config.election_timeout_min_us;
-        // Before a restart, or before it learned of a higher term, it may have answered a
-        // leader. In the first term there was none.
+        // We may have supported a leader's lease before restarting or seeing a higher term. That is
+        // impossible in term 0, which has no leader.
         let remembers = self.leader().is_some() || self.config.keeps(Rule::LeaseOutlivesRestart);
         let promised = self.config.lease_reads
             && remembers
@@ -346,11 +369,13 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.may_campaign && !self.is_leader() && !promised
     }
 
-    /// The next thing for the caller to do, or `None` when it is all done. Any number
-    /// of inputs may come before: what queued up leaves together.
+    /// Returns the next action for the application to perform, or `None` if there is none.
+    ///
+    /// Call this in a loop after passing in inputs. The outputs for all inputs since the last poll
+    /// are batched.
     pub fn poll(&mut self) -> Option<Output<C>> {
-        // Writes first: messages may wait for them, and what queued up since
-        // the last call travels in one write and one message per follower.
+        // Issue writes first, because messages may be waiting for them. Changes since the last poll
+        // are batched into one write and one message per follower.
         let last = self.log.last().index;
         if self.durability.is_due() {
             let write = self.durability.issue(self.state_to_save(), last, self.now);
@@ -359,7 +384,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         if self.replication_due {
             self.replicate();
         }
-        // Outputs are large: each is made where it is returned, and not passed along.
+        // `Output` is large, so each branch builds it in return position to avoid copies.
         if let Some(place) = self.ready_message() {
             return self.take_message(place);
         }
@@ -369,13 +394,13 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.hand_out().or_else(|| self.next_read())
     }
 
-    /// What hears this server's decisions.
+    /// Returns a mutable reference to the observer.
     pub fn observer_mut(&mut self) -> &mut O {
         &mut self.observer
     }
 }
 
-/// What voting and replication share.
+/// Helpers shared by elections and replication.
 impl<C: Command, O: Observer> Server<C, O> {
     pub(crate) fn set_now(&mut self, now: Time) {
         self.now = self.now.max(now);
@@ -386,8 +411,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.observer.note(note);
     }
 
-    /// Sends once the current term and vote, which every message reveals, are
-    /// durable.
+    /// Queues a message to be sent once the current term and vote are durable, since every message
+    /// depends on them.
     pub(crate) fn send(&mut self, to: ServerId, body: Body<C>) {
         let after = if self.config.keeps(Rule::VoteAfterWrite) {
             self.durability.hard_state_barrier()
@@ -397,7 +422,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.send_after(after, to, body);
     }
 
-    /// Sends once that write is durable.
+    /// Queues a message to be sent once write `after` is durable.
     pub(crate) fn send_after(&mut self, after: WriteId, to: ServerId, body: Body<C>) {
         let message = Message {
             from: self.config.id,
@@ -410,7 +435,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// A new term: nobody has this server's vote in it.
+    /// Moves to a higher term and clears the vote.
     pub(crate) fn enter_term(&mut self, term: Term) {
         debug_assert!(term > self.hard_state.term, "terms only grow");
         self.hard_state = HardState {
@@ -418,14 +443,14 @@ impl<C: Command, O: Observer> Server<C, O> {
             voted_for: None,
         };
         self.durability.hard_state_changed();
-        // What waits for a write answers a question of the old term. Withdrawing
-        // it is like losing it, and keeps the terms that leave in order.
+        // Drop held messages, which belong to the old term. This is equivalent to message loss, and
+        // it keeps the terms of outgoing messages monotonic.
         let durable = self.durability.durable();
         self.outbox.retain(|&(after, _)| after <= durable);
         self.refused_by_half = false;
     }
 
-    /// §5.1: whoever sees a higher term adopts it and becomes a follower.
+    /// Adopts a higher term and becomes a follower (§5.1).
     fn adopt_term(&mut self, term: Term, from: ServerId) {
         let old = self.hard_state.term;
         self.note(Note::TermAdopted {
@@ -437,7 +462,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.become_follower(None, StepDownReason::HigherTerm { term, from });
     }
 
-    /// What this server was doing in its role is over.
+    /// Cancels the work of the current role: unconfirmed reads and pending replication.
     pub(crate) fn leave_role(&mut self) {
         if !self.reads.is_empty() {
             self.abandon_reads();
@@ -445,8 +470,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.replication_due = false;
     }
 
-    /// Becomes, or stays, a follower. A leader's timer has to start again; a
-    /// candidate's goes on, since a mere term is no sign of a live leader.
+    /// Becomes or remains a follower.
+    ///
+    /// A former leader restarts its election timer. A former candidate keeps its timer running,
+    /// because a higher term alone does not show that a leader is alive.
     pub(crate) fn become_follower(&mut self, leader: Option<ServerId>, reason: StepDownReason) {
         let was = self.role();
         self.leave_role();
@@ -467,7 +494,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Draws a new election timeout (§5.2).
+    /// Restarts the election timer with a new random timeout (§5.2).
     pub(crate) fn reset_election_timer(&mut self, reason: TimerReason) {
         let (min_us, max_us) = self.timeout_range();
         let max_us = if self.config.keeps(Rule::RandomTimeouts) {

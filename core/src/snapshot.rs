@@ -1,9 +1,8 @@
-//! Snapshots: taking one and compacting the log, sending one in parts, and
-//! receiving one (§7; dissertation, chapter 5).
+//! Snapshots: log compaction and both sides of InstallSnapshot (§7; dissertation, chapter 5).
 //!
-//! The core never sees more of a snapshot than one part in passing. Parts are
-//! written as they arrive, and the answer says how many bytes are durable, so
-//! that a transfer goes on after loss, repetition and restarts on both sides.
+//! The application owns the snapshot data, and the server only passes individual chunks through. A
+//! follower writes chunks as they arrive and replies with the number of durable bytes, so a
+//! transfer can resume after message loss, duplication or a restart.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -22,79 +21,87 @@ use crate::rule::Rule;
 use crate::server::Server;
 use crate::types::{Index, Position, Round, ServerId, Term, WriteId};
 
-/// What a snapshot covers. A name for its file is `last` with `taken_by`: nobody takes two
-/// of the same entry.
+/// Metadata for a snapshot of the state machine. The application stores the data.
+///
+/// A server takes at most one snapshot per index, so `last` and `taken_by` together make a unique
+/// file name.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Snapshot {
-    /// The last entry that it covers.
+    /// The last entry that the snapshot covers.
     pub last: Position,
-    /// The configuration at that entry, joint or not.
+    /// The configuration in effect at that entry, which may be joint.
     pub configuration: Arc<Configuration>,
-    /// Who took it.
+    /// The server that took the snapshot.
     pub taken_by: ServerId,
-    /// Its size. A state that takes no bytes is a state like any other.
+    /// Size of the snapshot data. Zero is a valid size.
     pub size_bytes: u64,
-    /// It says what is covered, and brings no state: that is all that a witness is
-    /// sent, and all that a server can give which lacks commands.
+    /// Whether the snapshot is metadata only, with no state. Witnesses receive such snapshots, and
+    /// servers that lack commands produce them.
     pub omitted: bool,
 }
 
-/// What a write does to snapshots.
+/// The snapshot change in a [`Write`](crate::Write).
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SnapshotWrite {
-    /// The caller's own snapshot, already durable, is from now on the one to
-    /// start from.
+    /// Makes a locally taken snapshot the current one. Its data is already durable.
     Taken(Arc<Snapshot>),
-    /// A part of a snapshot that a leader sends.
+    /// Stores one chunk of a snapshot from the leader.
     Part {
-        /// Which snapshot. A part of another one than before replaces what was
-        /// received of that.
+        /// The snapshot that the chunk belongs to. If a different snapshot is partially stored,
+        /// discard that one.
         snapshot: Arc<Snapshot>,
-        /// Where the part begins; the parts before are written already.
+        /// Byte offset of the chunk. All earlier bytes have already been written.
         offset: u64,
-        /// The part.
+        /// The chunk's contents.
         #[cfg_attr(feature = "serde", serde(with = "crate::serial::bytes"))]
         data: Vec<u8>,
-        /// This was the last part: from now on, this snapshot is the one to start from.
+        /// Set on the last chunk, which makes this snapshot the current one.
         installs: Option<Install>,
     },
 }
 
-/// What becomes of the log when a snapshot is installed. What the snapshot covers is
-/// forgotten either way, by the same write's [`compact`](crate::Write::compact).
+/// The effect of installing a snapshot on the stored log.
+///
+/// In both cases, the same write's [`compact`](crate::Write::compact) field discards the entries
+/// that the snapshot covers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Install {
-    /// It has the snapshot's last entry: the entries that follow this one stay.
+    /// The log contains the snapshot's last entry. Keep the entries after it.
     KeepLog,
-    /// It ends before, or is of another history: forget all of it, also what follows.
+    /// The log ends before the snapshot or conflicts with it. Delete the entire log.
     DropLog,
 }
 
-/// A snapshot that becomes the state machine once this write is durable.
+/// A snapshot to restore into the state machine once write `after` is durable.
 #[derive(Clone, Debug)]
 pub(crate) struct Restoring {
     pub(crate) snapshot: Arc<Snapshot>,
     pub(crate) after: WriteId,
 }
 
-/// Taking one.
+/// Taking snapshots.
 impl<C: Command, O: Observer> Server<C, O> {
-    /// The caller has made a snapshot of its state machine, as it was after
-    /// applying `index`, and made it durable; it has this size. The entries that
-    /// it covers are removed from the log, all but the last
-    /// [`trailing_entries`](crate::Config::trailing_entries). A server that
-    /// [lacks commands](Server::has_commands) has no state to keep: its snapshot is
-    /// [`omitted`](Snapshot::omitted), whatever its size.
+    /// Reports a durable snapshot of the state machine as of `index`, compacts the log, and returns
+    /// the snapshot's metadata.
     ///
-    /// `index` is what the state machine really has applied; one on a thread of its own may be
-    /// behind [`Server::last_applied`].
+    /// `index` must be the last index that the state machine had actually applied. If entries are
+    /// applied on another thread, that can be lower than [`Server::last_applied`]. The covered
+    /// entries are removed from the log, except for the last
+    /// [`trailing_entries`](crate::Config::trailing_entries). On a server that [lacks
+    /// commands](Server::has_commands), the snapshot is marked [`omitted`](Snapshot::omitted) and
+    /// `size_bytes` is ignored.
     ///
-    /// To delete old ones, wait until the write that says [`SnapshotWrite::Taken`] is durable,
-    /// since a crash before that starts from the one before. Then keep those that
-    /// [`Server::snapshots_in_use`] names, and the one that is being made.
+    /// Do not delete older snapshots until the write with [`SnapshotWrite::Taken`] is durable,
+    /// because a crash before then restarts from the previous snapshot. After that, keep only those
+    /// in [`Server::snapshots_in_use`] and any that you are still creating.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`SnapshotError`] if `index` has not been applied, is already covered by a
+    /// snapshot or has no known configuration, or if too many snapshot writes are queued.
     pub fn snapshot_taken(
         &mut self,
         index: Index,
@@ -139,9 +146,10 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 }
 
-/// The leader's side.
+/// Sending snapshots.
 impl<C: Command, O: Observer> Server<C, O> {
-    /// A part of a snapshot is filled in by whoever has the snapshot.
+    /// Wraps a message in an output. InstallSnapshot becomes `Output::SendSnapshot`, so that the
+    /// application attaches the data.
     pub(crate) fn output_of(&self, message: Message<C>) -> Output<C> {
         match &message.body {
             Body::InstallSnapshot {
@@ -159,7 +167,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Sends a part, and begins with the first.
+    /// Sends a snapshot chunk, first starting a transfer if none is in progress and a slot is free.
     #[inline(never)]
     pub(crate) fn send_snapshot(&mut self, follower: &mut Progress, round: Round, busy: u32) {
         if follower.mode() != Mode::Snapshot {
@@ -171,7 +179,7 @@ impl<C: Command, O: Observer> Server<C, O> {
                 return self.send_bare_heartbeat(follower, round);
             };
             if busy >= self.config.max_snapshots_in_flight {
-                // It must not time out while it waits for its turn.
+                // Send heartbeats so that the follower does not time out while it waits for a slot.
                 follower.wait_for_turn(self.now);
                 return self.send_bare_heartbeat(follower, round);
             }
@@ -195,7 +203,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.send(follower.id(), body);
     }
 
-    /// A witness needs to know what is covered, and nothing of what it says.
+    /// Returns the snapshot to send to `follower`, which is metadata only for a witness.
     fn snapshot_for(&self, follower: ServerId, snapshot: Arc<Snapshot>) -> Arc<Snapshot> {
         let is_witness = self.configurations.is_witness(self.commit, follower);
         if !is_witness || snapshot.omitted {
@@ -237,9 +245,9 @@ impl<C: Command, O: Observer> Server<C, O> {
     }
 }
 
-/// The follower's side.
+/// Receiving snapshots.
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Refuses a part that no correct leader sends.
+    /// Rejects a chunk that exceeds the size limit or that no correct leader could have sent.
     #[inline(never)]
     pub(crate) fn check_part(
         &self,
@@ -283,11 +291,12 @@ impl<C: Command, O: Observer> Server<C, O> {
         if term == self.hard_state.term {
             self.heard_from_leader(leader);
         } else {
-            // Of its round, which was another term's, the answer says nothing.
+            // The request is from an earlier term, so the reply must not echo its round.
             return self.answer_part(leader, snapshot.last, 0, false, Round(0));
         }
         if snapshot.last.index <= self.commit && self.config.keeps(Rule::NewerSnapshots) {
-            // What it covers is here already; the answer says so once it is durable.
+            // We already have every entry that the snapshot covers. Report it as installed once
+            // they are durable.
             self.incoming = None;
             return self.answer_part(leader, snapshot.last, snapshot.size_bytes, true, round);
         }
@@ -307,8 +316,10 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
     }
 
-    /// Writes what has arrived without a gap. Says whether the snapshot is whole and
-    /// installed now, or that the disk is behind: the leader will send the rest again.
+    /// Queues writes for the contiguous buffered chunks and returns whether the snapshot is now
+    /// installed.
+    ///
+    /// Fails if the write queue is full, in which case the leader will resend the rest.
     fn write_parts(
         &mut self,
         incoming: &mut Incoming,
@@ -320,7 +331,8 @@ impl<C: Command, O: Observer> Server<C, O> {
             let end = offset.saturating_add(data.len() as u64);
             let done = end == snapshot.size_bytes;
             let install = self.log_after_install(&snapshot);
-            // A log that has not been written that far would go on after a gap.
+            // If the log has not been written up to the snapshot's last index, keeping it on disk
+            // would leave a gap.
             let written = self.durability.is_issued(snapshot.last.index);
             let on_disk = if written { install } else { Install::DropLog };
             let write = SnapshotWrite::Part {
@@ -362,8 +374,8 @@ impl<C: Command, O: Observer> Server<C, O> {
         self.send_after(after, leader, body);
     }
 
-    /// §7: a log that has the snapshot's last entry goes on after it; any other
-    /// is of another history.
+    /// Decides whether to keep the log, which is allowed only if it contains the snapshot's last
+    /// entry (§7).
     fn log_after_install(&self, snapshot: &Snapshot) -> Install {
         if self.log.term_at(snapshot.last.index) == Some(snapshot.last.term) {
             Install::KeepLog
@@ -410,26 +422,26 @@ impl<C: Command, O: Observer> Server<C, O> {
             reason: CommitReason::LeaderSaid { leader },
         });
         self.configuration_settled();
-        // It brings what a former witness lacked, unless it is a witness's itself.
+        // A full snapshot supplies the commands that a former witness lacked.
         self.lacks_commands = snapshot.omitted || self.log.lacks_commands();
         self.configuration_changed();
     }
 }
 
 impl<C, O> Server<C, O> {
-    /// The snapshot that a restart would begin with, and that followers get.
+    /// Returns the current snapshot, which is used for restarts and sent to lagging followers.
     pub fn snapshot(&self) -> Option<&Arc<Snapshot>> {
         self.snapshot.as_ref()
     }
 
-    /// The snapshot that is being received, and how many bytes of it are here.
+    /// Returns the snapshot being received, if any, and the number of bytes received so far.
     pub fn incoming_snapshot(&self) -> Option<(&Arc<Snapshot>, u64)> {
         let incoming = self.incoming.as_ref();
         incoming.map(|incoming| (&incoming.snapshot, incoming.received))
     }
 
-    /// The snapshots whose bytes the caller has to keep: the latest one, those that
-    /// followers are still receiving, and the one that this server is receiving itself.
+    /// Returns the snapshots whose data you must keep: the current one, any being sent to
+    /// followers, and any being received.
     pub fn snapshots_in_use(&self) -> impl Iterator<Item = &Arc<Snapshot>> {
         let followers = match &self.role {
             RoleState::Leader(leader) => leader.followers.as_slice(),
@@ -444,21 +456,21 @@ impl<C, O> Server<C, O> {
     }
 }
 
-/// Why a snapshot was not taken up. Nothing changed.
+/// An error returned by [`Server::snapshot_taken`]. The server's state is unchanged.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum SnapshotError {
-    /// It covers entries that were not handed out to be applied.
+    /// The snapshot covers entries that have not been delivered for applying.
     NotApplied {
-        /// The last one that was.
+        /// The last applied index.
         applied: Index,
     },
-    /// There is one already that covers as much.
+    /// The current snapshot already covers that index.
     NotNewer,
-    /// Too many writes wait for the disk.
+    /// Too many snapshot writes are queued. Retry later.
     DiskBusy,
-    /// The server is new, and its log has not told it yet who decided at that entry:
-    /// a snapshot has to say so.
+    /// The server is still joining and does not know the configuration at that index, which a
+    /// snapshot must include.
     NoConfiguration,
 }
 

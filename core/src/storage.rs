@@ -1,9 +1,9 @@
-//! A test for storages: whether what a server writes comes back when it starts again.
+//! A conformance test for storage implementations.
 //!
-//! A storage is whatever the caller makes of [`Output::Write`](crate::Output::Write). What
-//! it must do is said by [`Saved::apply`]; [`check`] compares the two, after each of a few
-//! writes that have everything in them that writes can have. It does not read the bytes of
-//! snapshots, which only the state machine understands.
+//! Your storage handles [`Output::Write`](crate::Output::Write) and must recover the state that
+//! [`Saved::apply`] would produce. Implement [`Storage`] for it and call [`check`], which runs
+//! every kind of write and compares the recovered state after each. Snapshot data is not checked,
+//! because only the state machine can interpret it.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -18,21 +18,28 @@ use crate::output::{HardState, LogWrite, Saved, Write};
 use crate::snapshot::{Install, Snapshot, SnapshotWrite};
 use crate::types::{Index, Position, ServerId, Term, WriteId};
 
-/// What a storage has to do to be tested.
+/// The interface through which [`check`] tests a storage implementation.
 pub trait Storage<C> {
-    /// Why it could not.
+    /// The storage's error type.
     type Error;
 
-    /// Makes a write durable, together with the entries that it brings.
+    /// Makes `write` and its `entries` durable.
     fn write(&mut self, write: &Write, entries: &[Entry<C>]) -> Result<(), Self::Error>;
 
-    /// What a server that starts now would find. Forget everything that is not on the disk:
-    /// open the files anew.
+    /// Recovers the state as if after a restart. Discard any in-memory state and reopen the files.
     fn load(&mut self) -> Result<Saved<C>, Self::Error>;
 }
 
-/// Writes to a storage that is new, and reads everything back after each write. `command`
-/// makes commands, each for a number.
+/// Runs a fixed sequence of writes against an empty storage and verifies the recovered state after
+/// each.
+///
+/// `command` creates a test command for a given log index.
+///
+/// # Errors
+///
+/// Returns an error if the storage fails or recovers the wrong state.
+///
+/// # Examples
 ///
 /// ```
 /// use raftworks_core::storage::{self, Storage};
@@ -73,21 +80,21 @@ where
     Ok(())
 }
 
-/// What is wrong with a storage.
+/// A failure found by [`check`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Fault<E> {
-    /// It reported this itself.
+    /// The storage returned an error.
     Failed(E),
-    /// A server would start from something else than what was written.
+    /// The recovered state differs from the state that was written.
     Differs {
-        /// The last write; 0 when there was none yet.
+        /// ID of the last write before the mismatch, or 0 if there was none.
         after: WriteId,
-        /// What differs.
+        /// Name of the part of the state that differs.
         what: &'static str,
-        /// What was written.
+        /// The expected value, in `Debug` format.
         expected: String,
-        /// What came back.
+        /// The recovered value, in `Debug` format.
         found: String,
     },
 }
@@ -135,8 +142,8 @@ fn compare<C: PartialEq + Debug, E>(
         .snapshot
         .as_ref()
         .map(|snapshot| snapshot.last.index);
-    // Of a snapshot that is being received, less may be there, since the rest is sent
-    // again; and one that is no longer needed may be left over.
+    // A partial snapshot may be shorter than expected, because the leader resends the rest. An
+    // obsolete one may also be left over.
     let is_harmless = |(snapshot, received): &(Arc<Snapshot>, u64)| {
         let written = expected.partial.as_ref();
         Some(snapshot.last.index) <= covered
@@ -145,7 +152,7 @@ fn compare<C: PartialEq + Debug, E>(
     if !found.partial.as_ref().is_none_or(is_harmless) {
         return differs("unfinished snapshot", &expected.partial, &found.partial);
     }
-    // What the snapshot covers may still be there, if the log goes on without a gap.
+    // Compacted entries may remain, as long as the log has no gaps.
     let needed = |saved: &Saved<C>| {
         let place = |entry: &Entry<C>| Some(entry.index) <= covered;
         saved.entries.partition_point(place)
@@ -158,8 +165,8 @@ fn compare<C: PartialEq + Debug, E>(
     Ok(())
 }
 
-/// Hard state; snapshot; what is forgotten; the first entry that changes, and the terms of
-/// those that come instead.
+/// A compact description of a write: the hard state, the snapshot change, the compaction index, and
+/// the first changed log index with the terms of the new entries.
 type Plan<'a> = (
     Option<HardState>,
     Option<SnapshotWrite>,
@@ -167,7 +174,7 @@ type Plan<'a> = (
     Option<(u64, &'a [u64])>,
 );
 
-/// Writes as a server makes them, one after the other, with the entries that they bring.
+/// Returns a realistic sequence of writes, each with its entries.
 fn writes<C>(mut command: impl FnMut(u64) -> C) -> Vec<(Write, Vec<Entry<C>>)> {
     let vote = |term, voted_for: Option<u64>| HardState {
         term: Term(term),
@@ -184,12 +191,12 @@ fn writes<C>(mut command: impl FnMut(u64) -> C) -> Vec<(Write, Vec<Entry<C>>)> {
     let plans: [Plan<'_>; 14] = [
         (Some(vote(1, Some(2))), None, None, None),
         (None, None, None, Some((1, &[1, 1, 1]))),
-        // Another leader has other entries, and a third one only fewer.
+        // A new leader overwrites the tail of the log, and the next write only truncates it.
         (Some(vote(2, None)), None, None, Some((3, &[2, 2]))),
         (Some(vote(3, Some(1))), None, None, Some((4, &[]))),
         (None, Some(taken), Some(2), None),
         (None, None, None, Some((4, &[2, 2, 2, 2, 2]))),
-        // What follows comes as a snapshot, of another history than the log.
+        // Install a snapshot that conflicts with the log.
         (None, Some(part(&sent, 0, b"abc", None)), None, None),
         (None, Some(part(&sent, 3, b"d", None)), None, None),
         (
@@ -200,7 +207,7 @@ fn writes<C>(mut command: impl FnMut(u64) -> C) -> Vec<(Write, Vec<Entry<C>>)> {
         ),
         (None, None, None, Some((7, &[3]))),
         (None, None, None, Some((8, &[3, 3]))),
-        // The log has this one's last entry, and goes on after it.
+        // Install a snapshot that matches the log, so later entries are kept.
         (None, Some(part(&later, 0, b"f", None)), None, None),
         (
             None,
@@ -236,7 +243,7 @@ fn writes<C>(mut command: impl FnMut(u64) -> C) -> Vec<(Write, Vec<Entry<C>>)> {
     plans.into_iter().zip(1..).map(write).collect()
 }
 
-/// One with everything that a configuration can have.
+/// Returns a joint configuration with learners, witnesses, addresses and custom quorums.
 fn configuration() -> Arc<Configuration> {
     let members = |voters: &[u64], learner, witness| {
         let voters = voters.iter().copied().map(ServerId).collect();

@@ -1,5 +1,7 @@
-//! Leadership transfer (dissertation 3.10): the leader brings one follower up to
-//! date, takes no proposals meanwhile, and asks it to start an election at once.
+//! Leadership transfer (dissertation 3.10).
+//!
+//! The leader stops accepting proposals, brings the target's log up to date, and sends it
+//! TimeoutNow so that it starts an election immediately.
 
 use core::fmt;
 
@@ -11,18 +13,26 @@ use crate::role::RoleState;
 use crate::server::Server;
 use crate::types::{ServerId, Time};
 
-/// A transfer under way.
+/// A leadership transfer in progress.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Transfer {
     pub(crate) target: ServerId,
     pub(crate) deadline: Time,
-    /// TimeoutNow has left.
+    /// Whether TimeoutNow has been sent to the target.
     pub(crate) asked: bool,
 }
 
 impl<C: Command, O: Observer> Server<C, O> {
-    /// Hands leadership to this server. When that has not happened within the
-    /// longest election timeout, the leader goes on as before.
+    /// Starts transferring leadership to `target`.
+    ///
+    /// The leader refuses proposals during the transfer. If the target has not taken over within
+    /// the maximum election timeout, the transfer is aborted and the leader resumes normal
+    /// operation.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`TransferRefusal`] if this server is not the leader, or if `target` is this
+    /// server or is not eligible to lead.
     pub fn transfer_leadership(
         &mut self,
         now: Time,
@@ -47,7 +57,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         }
         let before = state.transfer.map(|transfer| transfer.target);
         if before == Some(target) {
-            // It is under way; its time goes on.
+            // This transfer is already in progress. Keep its original deadline.
             return Ok(());
         }
         state.transfer = Some(Transfer {
@@ -66,7 +76,7 @@ impl<C: Command, O: Observer> Server<C, O> {
         Ok(())
     }
 
-    /// Asks the target to start an election as soon as its log is complete.
+    /// Sends TimeoutNow to the transfer target once its log is up to date.
     pub(crate) fn ask_transfer_target(&mut self) {
         let last = self.log.last().index;
         let RoleState::Leader(leader) = &mut self.role else {
@@ -84,13 +94,13 @@ impl<C: Command, O: Observer> Server<C, O> {
             return;
         }
         transfer.asked = true;
-        // Whoever gets its vote request ignores that this leader is alive.
+        // The target's vote requests bypass leader stickiness, so the lease is no longer safe.
         leader.lease_lost = true;
         self.note(Note::TransferAsked { target });
         self.send(target, Body::TimeoutNow);
     }
 
-    /// The transfer took too long: proposals are welcome again.
+    /// Aborts the transfer if its deadline has passed, so that the leader accepts proposals again.
     pub(crate) fn expire_transfer(&mut self) {
         let now = self.now;
         let RoleState::Leader(leader) = &mut self.role else {
@@ -118,7 +128,7 @@ impl<C: Command, O: Observer> Server<C, O> {
 }
 
 impl<C, O> Server<C, O> {
-    /// As leader: to whom it hands leadership, while it does.
+    /// Returns the target of the leadership transfer in progress, if any.
     pub fn transfer_target(&self) -> Option<ServerId> {
         match &self.role {
             RoleState::Leader(leader) => leader.transfer.map(|transfer| transfer.target),
@@ -127,19 +137,18 @@ impl<C, O> Server<C, O> {
     }
 }
 
-/// Why a transfer of leadership was refused.
+/// The reason that a leadership transfer was refused.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(not(feature = "ablation"), non_exhaustive)]
 pub enum TransferRefusal {
-    /// Only a leader can hand leadership on.
+    /// This server is not the leader.
     NotLeader {
-        /// Who leads, as far as this server knows: ask there.
+        /// The current leader, if known. Retry there.
         leader: Option<ServerId>,
     },
-    /// This server leads already.
+    /// The target is already the leader.
     LeadsAlready,
-    /// No voter of that name, or one that has not all commands: it is a witness, or
-    /// was one.
+    /// The target is not a voter, or it lacks commands because it is or was a witness.
     CannotLead,
 }
 

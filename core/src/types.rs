@@ -1,57 +1,67 @@
-//! The small values of Raft's vocabulary: no bare integer crosses a function.
+//! Newtypes for server IDs, terms, log indexes, times and other basic values.
 
 use core::fmt;
 
-/// Names one server for ever. Zero is not a server.
+/// The permanent, unique ID of a server. Zero is not a valid ID.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ServerId(pub u64);
 
-/// Raft's logical clock (§5.1): each term has at most one leader.
+/// A term number, Raft's logical clock (§5.1). Each term has at most one leader.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Term(pub u64);
 
 impl Term {
-    /// The term that an election starts, or `None` at the end of time: a
-    /// message may carry any number, and terms must never wrap.
+    /// Returns the next term, or `None` on overflow. A message can carry any term, and terms must
+    /// never wrap around.
     pub fn checked_next(self) -> Option<Term> {
         self.0.checked_add(1).map(Term)
     }
 }
 
-/// The place of an entry in the log. The first entry has index 1; 0 is the
-/// empty log.
+/// The index of a log entry. The first entry has index 1, and 0 stands for an empty log.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Index(pub u64);
 
 impl Index {
-    /// The place before the first entry.
+    /// The index before the first entry.
     pub const ZERO: Index = Index(0);
 
-    /// The index after this one.
+    /// Returns the next index, saturating at the maximum.
     #[must_use]
     pub fn next(self) -> Index {
         Index(self.0.saturating_add(1))
     }
 
-    /// The index before this one; the one before zero is zero.
+    /// Returns the previous index, saturating at zero.
     #[must_use]
     pub fn previous(self) -> Index {
         Index(self.0.saturating_sub(1))
     }
 
-    /// The index `count` entries further on.
+    /// Returns the index `count` entries later, saturating at the maximum.
     #[must_use]
     pub fn plus(self, count: u64) -> Index {
         Index(self.0.saturating_add(count))
     }
 }
 
-/// The end of a log: the last entry's term and index, which is what two logs
-/// are compared by (§5.4.1). The order is exactly that comparison: the term
-/// first, then the index.
+/// The term and index that together identify a log entry.
+///
+/// Positions are ordered by term and then by index. Comparing the last positions of two logs
+/// therefore shows which log is more up to date (§5.4.1).
+///
+/// # Examples
+///
+/// ```
+/// use raftworks_core::{Index, Position, Term};
+///
+/// let longer = Position { term: Term(2), index: Index(9) };
+/// let newer = Position { term: Term(3), index: Index(5) };
+/// assert!(newer > longer);
+/// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Position {
@@ -61,48 +71,53 @@ pub struct Position {
     pub index: Index,
 }
 
-/// A moment of the server's own clock, in microseconds since an origin of the
-/// caller's choice. Raft needs no agreement between clocks.
+/// A time on a server's local clock, in microseconds since an origin of your choice. Servers do not
+/// need synchronized clocks.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Time(pub u64);
 
 impl Time {
-    /// The moment `span_us` microseconds later.
+    /// Returns the time `span_us` microseconds later, saturating at the maximum.
     #[must_use]
     pub fn after_us(self, span_us: u64) -> Time {
         Time(self.0.saturating_add(span_us))
     }
 }
 
-/// Counts a leader's rounds of questions within its term. Every AppendEntries
-/// carries the round in which it left, and every answer echoes it, so that an
-/// answer proves that its sender still followed this leader after the round began.
+/// The sequence number of a leader's heartbeat round, which starts over in each term.
+///
+/// Every AppendEntries and InstallSnapshot carries the current round, and the reply echoes it. A
+/// reply therefore proves that its sender still accepted the leader after that round started.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Round(pub u64);
 
 impl Round {
-    /// The round after this one.
+    /// Returns the next round.
     #[must_use]
     pub fn next(self) -> Round {
         Round(self.0.saturating_add(1))
     }
 }
 
-/// Names one read of one start of a server. The server chooses it, and never
-/// twice, so that an answer to an old read can never be taken for that of a newer one.
+/// The ID of a read, assigned by [`Server::read`](crate::Server::read).
+///
+/// A running server never reuses an ID, and after a restart it picks a new range from its seed. A
+/// delayed reply to an old read is therefore not mistaken for the reply to a newer one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReadId(pub u64);
 
-/// Names one write to the disk. Ids of one server only grow, so the completion
-/// of an old write can never be taken for that of a newer one.
+/// The ID of a disk write.
+///
+/// IDs increase with each write, so the completion of an old write cannot be mistaken for that of a
+/// newer one. They start over when the server restarts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct WriteId(pub u64);
 
 impl WriteId {
-    /// The write after this one.
+    /// Returns the next write ID.
     #[must_use]
     pub fn next(self) -> WriteId {
         WriteId(self.0.saturating_add(1))

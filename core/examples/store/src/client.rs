@@ -1,4 +1,5 @@
-//! A client: it asks until somebody answers, and nothing happens twice.
+//! A client that retries requests across servers and uses a session so that each write is applied
+//! at most once.
 
 use std::io::{self, BufReader, ErrorKind};
 use std::net::TcpStream;
@@ -10,28 +11,29 @@ use raftworks_core::{Change, Index, ServerId};
 use crate::machine::{Order, Write};
 use crate::network::{Answer, Request, receive, send};
 
-/// How long a server may take to answer, until another one is asked.
+/// Time to wait for a response before trying another server.
 const PATIENCE: Duration = Duration::from_secs(1);
 
-/// Who asks at once again would keep the servers from what is in the way.
+/// Delay between attempts, so that retries do not slow down a cluster that is recovering.
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// A client of the store.
+/// A blocking client for the key-value store.
 #[derive(Debug)]
 pub struct Client {
     servers: Vec<String>,
     server: String,
     connection: Option<BufReader<TcpStream>>,
-    /// When to give up.
+    /// Total time to spend on one request, including retries.
     patience: Duration,
-    /// The name that the log gave it, and how many writes it made.
+    /// Session ID, assigned by the cluster before the first write.
     name: Option<Index>,
     writes: u64,
 }
 
 impl Client {
-    /// A client of the servers at these addresses, of which some may not be there. It tries
-    /// each request for so long.
+    /// Creates a client for the servers at the given addresses, some of which may be down.
+    ///
+    /// Each request is retried until `timeout` has elapsed.
     pub fn new(servers: Vec<String>, patience: Duration) -> Client {
         Client {
             server: servers.first().cloned().unwrap_or_default(),
@@ -43,13 +45,15 @@ impl Client {
         }
     }
 
-    /// The value of a key.
+    /// Returns the value of `key`, using a linearizable read.
     pub fn get(&mut self, key: &str) -> io::Result<Option<String>> {
         found(self.ask(&Request::Get(key.to_owned()))?)
     }
 
-    /// Writes, and says what was there before. After an error it may happen or not, but
-    /// never after this client's next write.
+    /// Performs a write and returns the key's previous value.
+    ///
+    /// After an error, the write may or may not take effect, but it never takes effect after this
+    /// client's next write.
     pub fn write(&mut self, write: Write) -> io::Result<Option<String>> {
         let client = match self.name {
             Some(name) => name,
@@ -67,14 +71,14 @@ impl Client {
         }))?)
     }
 
-    /// Adds a server that was started to join: it learns first, and then votes.
+    /// Adds a server that was started with `store join`, first as a learner and then as a voter.
     pub fn add(&mut self, id: ServerId, address: &str) -> io::Result<()> {
         self.change(Change::SetAddress(id, address.into()))?;
         self.change(Change::AddLearner(id))?;
         self.change(Change::AddVoter(id))
     }
 
-    /// Removes a server, which then ends.
+    /// Removes a server from the cluster. The server exits when it learns of its removal.
     pub fn remove(&mut self, id: ServerId) -> io::Result<()> {
         self.change(Change::Remove(id))
     }
@@ -86,7 +90,8 @@ impl Client {
         }
     }
 
-    /// Asks one server after the other.
+    /// Sends `request`, following redirects and trying other servers until one responds or the
+    /// timeout expires.
     fn ask(&mut self, request: &Request) -> io::Result<Answer> {
         let start = Instant::now();
         let mut reason = "nobody answers".to_owned();
@@ -124,7 +129,8 @@ impl Client {
         };
         send(connection.get_ref(), request)?;
         let answer = receive(&mut connection)?;
-        // Kept only now: a late answer must not be taken for that to the next question.
+        // Reuse the connection only after success. Otherwise a late response could be mistaken for
+        // the response to the next request.
         self.connection = Some(connection);
         Ok(answer)
     }

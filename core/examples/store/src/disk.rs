@@ -1,4 +1,4 @@
-//! What a server must not forget, in a folder: a journal of writes, and snapshots.
+//! Durable storage for one server: a write-ahead journal and snapshot files in a directory.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, ErrorKind, Write as _};
@@ -10,13 +10,13 @@ use raftworks_core::{Entry, Index, Saved, ServerId, Snapshot, SnapshotWrite, Wri
 
 use crate::machine::Order;
 
-/// A write with the entries that it brings.
+/// A journal record: a write and the log entries that it appends.
 type Record = (Write, Vec<Entry<Order>>);
 
-/// The folder of a server.
+/// A server's data directory.
 ///
-/// The first line of the journal is what was saved when it was begun. Each line after that
-/// is a group of writes that one `fsync` made durable.
+/// The first line of the journal holds the state at the time the journal was created. Each later
+/// line holds a batch of writes that was made durable by one `fsync`.
 #[derive(Debug)]
 pub struct Disk {
     folder: PathBuf,
@@ -25,11 +25,12 @@ pub struct Disk {
 }
 
 impl Disk {
-    /// Opens a folder, or makes a new one, and says what a server begins with. The journal is
-    /// begun anew, without what later writes have replaced.
+    /// Opens or creates a data directory and returns the recovered state.
+    ///
+    /// The journal is rewritten as a single line, which discards overwritten data.
     pub fn open(folder: &Path) -> io::Result<(Disk, Saved<Order>)> {
         fs::create_dir_all(folder)?;
-        // A new folder is lost with the power until the one around it is written, too.
+        // A new directory survives a power failure only after its parent has been synced.
         File::open(folder.join(".."))?.sync_all()?;
         let journal = match fs::read(folder.join("journal")) {
             Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
@@ -48,12 +49,12 @@ impl Disk {
                         saved.apply(&write, entries);
                     }
                 }
-                // The power went before it was complete: nobody was promised anything.
+                // Ignore a torn last line: those writes were never reported as durable.
                 Err(_) if lines.peek().is_none() => {}
                 Err(damaged) => return Err(damaged.into()),
             }
         }
-        // What had arrived of a snapshot is sent again.
+        // Discard any partially received snapshot. The leader will resend it.
         saved.partial = None;
         let mut first = serde_json::to_vec(&saved)?;
         first.push(b'\n');
@@ -65,7 +66,7 @@ impl Disk {
         Ok((disk, saved))
     }
 
-    /// Takes a write, which is durable after the next [`Disk::sync`].
+    /// Adds a write to the current batch. It is durable after the next [`Disk::sync`].
     pub fn write(&mut self, mut write: Write, entries: Vec<Entry<Order>>) -> io::Result<()> {
         if let Some(SnapshotWrite::Part {
             snapshot,
@@ -74,7 +75,8 @@ impl Disk {
             installs,
         }) = write.snapshot.as_deref_mut()
         {
-            // The bytes have a file of their own. All are there before the journal says so.
+            // Snapshot data goes in a separate file, which must be durable before the journal
+            // records the installation.
             let path = self
                 .folder
                 .join(name(snapshot.taken_by, snapshot.last.index));
@@ -95,8 +97,10 @@ impl Disk {
         Ok(())
     }
 
-    /// Makes all writes durable, and says which was the last, if there were any. After an
-    /// error nobody knows what is on the disk: the server has to stop.
+    /// Makes the current batch durable and returns the ID of its last write, or `None` if the batch
+    /// was empty.
+    ///
+    /// After an error, the state of the disk is unknown and the server must stop.
     pub fn sync(&mut self) -> io::Result<Option<WriteId>> {
         let Some(last) = self.group.last().map(|(write, _)| write.id) else {
             return Ok(None);
@@ -109,12 +113,12 @@ impl Disk {
         Ok(Some(last))
     }
 
-    /// Keeps a snapshot of this server's own.
+    /// Durably stores a snapshot that this server has taken.
     pub fn save(&self, taken_by: ServerId, last: Index, state: &[u8]) -> io::Result<()> {
         replace(&self.folder, &name(taken_by, last), state).map(drop)
     }
 
-    /// Reads so many bytes of a snapshot.
+    /// Reads `size_bytes` bytes of a snapshot, starting at `offset`.
     pub fn read(&self, snapshot: &Snapshot, offset: u64, size_bytes: u64) -> io::Result<Vec<u8>> {
         let mut data = vec![0; size_bytes as usize];
         let file = File::open(
@@ -125,7 +129,8 @@ impl Disk {
         Ok(data)
     }
 
-    /// Gives back the room of all but these snapshots, and of what they cover.
+    /// Deletes all snapshots except those in `in_use` and rewrites the journal without the
+    /// compacted entries.
     pub fn clean<'a>(&mut self, in_use: impl Iterator<Item = &'a Arc<Snapshot>>) -> io::Result<()> {
         let mut names: Vec<String> = in_use
             .map(|snapshot| name(snapshot.taken_by, snapshot.last.index))
@@ -143,12 +148,13 @@ impl Disk {
     }
 }
 
-/// Nobody takes two different snapshots at one place of the log.
+/// Returns a snapshot's file name, which is unique because a server takes at most one snapshot per
+/// index.
 fn name(taken_by: ServerId, last: Index) -> String {
     format!("snapshot-{last}-by-{taken_by}")
 }
 
-/// Writes a whole file. After a crash there is the new one or the old one, and never a half.
+/// Replaces a file atomically: a crash leaves either the old or the new contents.
 fn replace(folder: &Path, name: &str, content: &[u8]) -> io::Result<File> {
     let unfinished = folder.join("unfinished");
     let mut file = File::create(&unfinished)?;

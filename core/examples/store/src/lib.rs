@@ -1,12 +1,15 @@
-//! A replicated key-value store on `raftworks-core` alone. Read it in this order:
+//! A replicated key-value store built directly on `raftworks-core`.
 //!
-//! 1. [`machine`]: what the servers agree on, and why a write that is repeated happens once.
-//! 2. [`server`]: the loop that drives the core. The rest is its surroundings.
-//! 3. [`disk`]: the journal and the snapshots.
-//! 4. [`network`]: lines of JSON over TCP.
-//! 5. [`client`]: whom to ask, and when to ask again.
+//! Suggested reading order:
 //!
-//! It trusts its network: whoever reaches a server can read, write and change members.
+//! 1. [`machine`]: the state machine, with client sessions that deduplicate retried writes.
+//! 2. [`server`]: the event loop that drives the Raft server.
+//! 3. [`disk`]: the write-ahead journal and snapshot files.
+//! 4. [`network`]: newline-delimited JSON over TCP.
+//! 5. [`client`]: leader discovery and retries.
+//!
+//! There is no authentication. Anyone who can reach a server can read, write and change the
+//! membership.
 
 pub mod client;
 pub mod disk;

@@ -1,4 +1,4 @@
-//! The state machine. What it does depends on the log alone, so that all servers come to the
+//! The key-value state machine. It is deterministic, so servers that apply the same log reach the
 //! same state.
 
 use std::collections::BTreeMap;
@@ -8,33 +8,32 @@ use serde::{Deserialize, Serialize};
 
 use crate::network::Answer;
 
-/// So many clients are remembered. Whoever was silent for longest is forgotten first.
+/// Maximum number of client sessions. The least recently used session is evicted first.
 const MAX_CLIENTS: usize = 1000;
 
-/// What the log carries.
+/// A command in the replicated log.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Order {
-    /// A client begins. Its name is from now on where this stands in the log, which is
-    /// nobody else's.
+    /// Opens a client session. The index of this entry becomes the session's unique ID.
     Begin,
-    /// A client writes. It asks again until it hears an answer, and what the log then has
-    /// twice must happen once: so it counts its writes.
+    /// Performs a write. Client retries can put the same write in the log more than once, so each
+    /// write carries a sequence number for deduplication.
     Write {
-        /// The client.
+        /// The client's session ID.
         client: Index,
-        /// Its how-manieth write this is, from 1 on.
+        /// Sequence number within the session, starting at 1.
         number: u64,
-        /// What it writes.
+        /// The write to perform.
         write: Write,
     },
 }
 
-/// A change of one key.
+/// An update to a single key.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Write {
-    /// The key has this value, or none.
+    /// Sets the key to the value, or deletes the key if the value is `None`.
     Set(String, Option<String>),
-    /// The same, if the key has the first of these values before.
+    /// Compare-and-swap: sets the key to the second value if it currently has the first.
     Swap(String, Option<String>, Option<String>),
 }
 
@@ -52,14 +51,14 @@ impl Command for Order {
     }
 }
 
-/// All values, and what the clients were told last.
+/// The replicated state: key-value pairs and client sessions.
 #[derive(Default, Debug, Serialize, Deserialize)]
 pub struct Machine {
     values: BTreeMap<String, String>,
     clients: BTreeMap<Index, Told>,
 }
 
-/// The last write of a client.
+/// A client's latest sequence number, its cached result, and the log index of its latest activity.
 #[derive(Default, Debug, Serialize, Deserialize)]
 struct Told {
     number: u64,
@@ -68,12 +67,12 @@ struct Told {
 }
 
 impl Machine {
-    /// The value of a key.
+    /// Returns the value of `key`.
     pub fn get(&self, key: &str) -> Option<String> {
         self.values.get(key).cloned()
     }
 
-    /// Does what stands in the log at this place.
+    /// Applies the command at log index `at` and returns the response for the client.
     pub fn apply(&mut self, at: Index, order: &Order) -> Answer {
         match order {
             Order::Begin => {
@@ -100,7 +99,7 @@ impl Machine {
                     );
                 };
                 told.at = at;
-                // A repeated write gets the answer of the first time.
+                // A duplicate skips this step and gets the cached result.
                 if *number > told.number {
                     told.number = *number;
                     told.found = write.apply(&mut self.values);
@@ -112,7 +111,7 @@ impl Machine {
 }
 
 impl Write {
-    /// The answer is the value before.
+    /// Applies the write and returns the key's previous value.
     fn apply(&self, values: &mut BTreeMap<String, String>) -> Option<String> {
         let (key, value) = match self {
             Write::Set(key, value) => (key, value),

@@ -1,4 +1,4 @@
-//! The command line of the store: it starts servers, and talks to them.
+//! Command-line interface for running the store's servers and sending requests to them.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -65,7 +65,7 @@ fn run() -> io::Result<()> {
     }
 }
 
-/// Whom a cluster begins with.
+/// Builds the cluster's initial members from their addresses, with IDs starting at 1.
 fn founders(addresses: &[&str]) -> io::Result<Members> {
     let ids = (1..=addresses.len() as u64).map(ServerId);
     let members = Members::new(ids.clone().collect()).map_err(io::Error::other)?;
@@ -75,7 +75,7 @@ fn founders(addresses: &[&str]) -> io::Result<Members> {
     }))
 }
 
-/// Forces this one on itself as the only member. It must be stopped.
+/// Forces a configuration in which server `id` is the only member. The server must be stopped.
 fn leave_alone(id: ServerId, founders: Members) -> io::Result<()> {
     let folder = folder(id);
     let nothing = || io::Error::other(format!("{} holds nothing of a server", folder.display()));
@@ -95,7 +95,8 @@ fn leave_alone(id: ServerId, founders: Members) -> io::Result<()> {
 
 fn serve(id: ServerId, address: &str, founders: Configuration) -> io::Result<()> {
     if env::var_os("END_WITH_INPUT").is_some() {
-        // For whoever starts servers that must not outlive it, as the test does.
+        // Exit when stdin closes, so that the server cannot outlive a parent process such as the
+        // test.
         thread::spawn(|| {
             let _ = io::copy(&mut io::stdin(), &mut io::sink());
             process::exit(0);

@@ -1,4 +1,5 @@
-//! Lines of JSON over TCP, between servers and from clients: `nc 127.0.0.1 7001` will do.
+//! Newline-delimited JSON over TCP, used by both peers and clients. Try it with
+//! `nc 127.0.0.1 7001`.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -12,65 +13,65 @@ use serde::{Deserialize, Serialize};
 
 use crate::machine::Order;
 
-/// The longest line: a server must not run out of memory because of one that never ends.
+/// Maximum line length, so that an unterminated line cannot exhaust the server's memory.
 const MAX_LINE_BYTES: u64 = 16 << 20;
 
-/// So many messages wait for a server that is slow or gone. More are lost.
+/// Capacity of each peer's send queue. Messages are dropped when the queue is full.
 const MAX_WAITING: usize = 1000;
 
-/// What is said to a server.
+/// A request from a peer or a client.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Request {
-    /// Another server says this, and where it listens: a server that joins knows nobody,
-    /// and has to answer.
+    /// A Raft message and its sender's address. A joining server needs the address to reply,
+    /// because it has no configuration yet.
     Raft(Message<Order>, String),
-    /// Do this, and answer when it is done.
+    /// Replicates a command and responds once it has been applied.
     Do(Order),
-    /// What is the value of this key?
+    /// Reads the value of a key.
     Get(String),
-    /// Have other members.
+    /// Changes the cluster membership.
     Change(Change),
 }
 
-/// What a client hears.
+/// A response to a client.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Answer {
-    /// The client's name.
+    /// A session was opened with this ID.
     Begun(Index),
-    /// The value of the key; for a write, the one before it.
+    /// The value of the key. For a write, this is the previous value.
     Found(Option<String>),
-    /// The members are as they should be.
+    /// The requested membership change is in effect.
     Changed,
-    /// Ask again: there, if it is known where.
+    /// The client should retry on another server: at the leader's address, if it is known.
     Elsewhere(Option<String>),
-    /// Ask again soon: this is in the way.
+    /// The request failed temporarily for the given reason and should be retried.
     Later(String),
-    /// Do not ask again.
+    /// The request failed permanently for the given reason.
     Refused(String),
 }
 
-/// A request, and who waits for the answer. To drop the sender means: ask again.
+/// A request and the channel for its response. Dropping the sender tells the client to retry.
 pub type Input = (Request, Sender<Answer>);
 
-/// Writes a value as a line.
+/// Writes `value` as one line of JSON.
 pub fn send(mut stream: &TcpStream, value: &impl Serialize) -> io::Result<()> {
     let mut line = serde_json::to_vec(value)?;
     line.push(b'\n');
     stream.write_all(&line)
 }
 
-/// Reads the next line.
+/// Reads one line and parses it as JSON.
 pub fn receive<T: DeserializeOwned>(stream: &mut BufReader<TcpStream>) -> io::Result<T> {
     let mut line = Vec::new();
     stream.take(MAX_LINE_BYTES).read_until(b'\n', &mut line)?;
     Ok(serde_json::from_slice(&line)?)
 }
 
-/// Takes what others say, each in a thread of its own.
+/// Accepts connections and forwards their requests to `inputs`, using one thread per connection.
 pub fn listen(listener: &TcpListener, inputs: &SyncSender<Input>) {
     for stream in listener.incoming().flatten() {
         let inputs = inputs.clone();
-        // It ends when the other side goes, or says what nobody understands.
+        // The thread exits when the connection closes or a request fails to parse.
         thread::spawn(move || serve(&stream, &inputs));
     }
 }
@@ -90,7 +91,7 @@ fn serve(stream: &TcpStream, inputs: &SyncSender<Input>) -> io::Result<()> {
     }
 }
 
-/// The other servers, each with a thread that writes to it.
+/// Outgoing connections to the other servers, each with its own writer thread.
 #[derive(Debug)]
 pub struct Peers {
     own_address: String,
@@ -98,13 +99,13 @@ pub struct Peers {
 }
 
 impl Peers {
-    /// Nobody yet.
+    /// Creates an empty set of peers for the server that listens on `own_address`.
     pub fn new(own_address: String) -> Peers {
         let peers = BTreeMap::new();
         Peers { own_address, peers }
     }
 
-    /// This server is there.
+    /// Registers a peer, or updates its address.
     pub fn meet(&mut self, id: ServerId, address: &str) {
         if self
             .peers
@@ -119,12 +120,13 @@ impl Peers {
         thread::spawn(move || deliver(&messages, &address, &own));
     }
 
-    /// Whether it is known where this server is.
+    /// Returns whether the peer's address is known.
     pub fn knows(&self, id: ServerId) -> bool {
         self.peers.contains_key(&id)
     }
 
-    /// Sends a message, or loses it: Raft repeats what matters.
+    /// Queues a message, or drops it if the peer is unknown or its queue is full. Raft tolerates
+    /// message loss.
     pub fn send(&self, message: Message<Order>) {
         if let Some((_, messages)) = self.peers.get(&message.to) {
             let _ = messages.try_send(message);

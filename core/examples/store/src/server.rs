@@ -1,4 +1,4 @@
-//! One server: a loop that tells the core what happened, and does what it asks for.
+//! The event loop of one server, which feeds inputs to Raft and handles its outputs.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
@@ -18,40 +18,42 @@ use crate::disk::Disk;
 use crate::machine::{Machine, Order};
 use crate::network::{Answer, Input, Peers, Request, listen};
 
-/// A snapshot is taken after so many entries.
+/// Number of applied entries between snapshots.
 const ENTRIES_PER_SNAPSHOT: u64 = 1000;
 
-/// So much is handed in before the core is asked what to do: it leaves together.
+/// Maximum number of queued inputs to handle before polling, so that their outputs are batched.
 const MAX_INPUTS: usize = 1000;
 
-/// A server and its surroundings.
+/// A Raft server together with its storage, state machine and network.
 struct Store {
     raft: Server<Order>,
     disk: Disk,
     machine: Machine,
     peers: Peers,
     start: Instant,
-    /// Clients that wait for an entry to be applied,
+    /// Clients waiting for a proposed entry to be applied.
     writes: BTreeMap<Position, Sender<Answer>>,
-    /// or for a read that sees all that was answered before it.
+    /// Clients waiting for a linearizable read, with the key that each requested.
     reads: BTreeMap<ReadId, (String, Sender<Answer>)>,
-    /// When to take the next one.
+    /// Applied index at which to take the next snapshot.
     next_snapshot: Index,
 }
 
-/// Runs a server until it is removed from the cluster, or its disk fails. `founders` are the
-/// members that the cluster begins with, or [`Configuration::joining`].
+/// Runs a server until it is removed from the cluster or its disk fails.
+///
+/// `initial_configuration` is the configuration that the cluster was created with, or
+/// [`Configuration::joining`] for a server that is being added.
 pub fn run(id: ServerId, address: &str, founders: Configuration, folder: &Path) -> io::Result<()> {
-    // This comes first, since nobody can do it twice: two processes never share a folder.
+    // Bind first: the port acts as a lock, so two processes never open the same directory.
     let listener = TcpListener::bind(address)?;
     let (sender, inputs) = sync_channel(MAX_INPUTS);
     let (disk, saved) = Disk::open(folder)?;
     let config = Config {
-        // Whoever was away for a moment needs no snapshot.
+        // Keep some entries, so that a follower that lags briefly does not need a snapshot.
         trailing_entries: ENTRIES_PER_SNAPSHOT / 2,
         ..Config::recommended(id)
     };
-    // Another one for each start: the standard library has no other source of chance.
+    // Each start needs a new seed, and `RandomState` is the only source of randomness in `std`.
     let seed = RandomState::new().hash_one(id);
     let raft = Server::new(config, founders, saved, seed, Time(0)).map_err(io::Error::other)?;
     thread::spawn(move || listen(&listener, &sender));
@@ -78,7 +80,7 @@ impl Store {
                 println!("server {id} leads in term {}", self.raft.term());
             }
             led = self.raft.is_leader();
-            // A server without a vote has no deadline, and waits to be told.
+            // A non-voter has no deadline, so it blocks until input arrives.
             let deadline = self.raft.deadline().unwrap_or(Time(u64::MAX));
             let patience = Duration::from_micros(deadline.0.saturating_sub(self.now().0));
             match inputs.recv_timeout(patience) {
@@ -103,7 +105,7 @@ impl Store {
         Time(self.start.elapsed().as_micros() as u64)
     }
 
-    /// Tells the core what somebody wants.
+    /// Passes a peer's message or a client's request to Raft.
     fn take(&mut self, (request, client): Input) {
         let now = self.now();
         match request {
@@ -113,7 +115,7 @@ impl Store {
                     println!("server {}: {error}", self.raft.id());
                 }
             }
-            // Any server answers reads: one that follows asks the leader how far to apply first.
+            // Any server can serve reads. A follower first gets a read index from the leader.
             Request::Get(key) => {
                 if let Ok(read) = self.raft.read(now, ReadKind::Index) {
                     self.reads.insert(read, (key, client));
@@ -140,7 +142,8 @@ impl Store {
         }
     }
 
-    /// The client hears of it when the entry at this position is applied.
+    /// Registers `client` for a response when the entry at `position` is applied, or responds now
+    /// if the proposal was refused.
     fn wait(&mut self, position: Result<Position, Answer>, client: Sender<Answer>) {
         match position {
             Ok(position) => drop(self.writes.insert(position, client)),
@@ -153,19 +156,20 @@ impl Store {
         Answer::Elsewhere(address.map(ToString::to_string))
     }
 
-    /// Does what the core asks for, until there is nothing left to do.
+    /// Handles outputs and syncs the disk until no work remains.
     fn work(&mut self) -> io::Result<()> {
         loop {
             while let Some(output) = self.raft.poll() {
                 self.act(output)?;
             }
-            // What may leave before is on its way. One `fsync` is enough for all writes.
+            // Messages that do not depend on these writes have already been sent. One `fsync`
+            // covers the whole batch.
             let Some(last) = self.disk.sync()? else { break };
             let written = self.raft.written_up_to(self.now(), last);
             written.map_err(io::Error::other)?;
         }
-        // What a leader appended is certain to come only while it leads. Whoever waits for
-        // more asks again, and is told if it came nevertheless.
+        // Once this server stops leading a term, that term's entries may never be applied. Drop the
+        // waiting clients so that they retry. Their sessions deduplicate any write that did commit.
         let (leads, term) = (self.raft.is_leader(), self.raft.term());
         self.writes
             .retain(|position, _| leads && position.term == term);
@@ -214,7 +218,7 @@ impl Store {
         Ok(())
     }
 
-    /// Whoever has not said yet where it is, is where the members say.
+    /// Sends a message, taking the address from the configuration if the peer has not reported one.
     fn send(&mut self, message: Message<Order>) {
         let configuration = self.raft.configuration();
         if !self.peers.knows(message.to)
@@ -225,7 +229,8 @@ impl Store {
         self.peers.send(message);
     }
 
-    /// Now and then, the state takes the place of the log that led to it.
+    /// Takes a snapshot and compacts the log, if enough entries have been applied since the last
+    /// snapshot.
     fn take_snapshot(&mut self) -> io::Result<()> {
         let last = self.raft.last_applied();
         if last < self.next_snapshot {
@@ -235,7 +240,7 @@ impl Store {
         let state = serde_json::to_vec(&self.machine)?;
         self.disk.save(self.raft.id(), last, &state)?;
         match self.raft.snapshot_taken(last, state.len() as u64) {
-            // The one before is needed until the new one is on record.
+            // Keep the previous snapshot until the journal durably records the new one.
             Ok(_) => self.work()?,
             Err(refusal) => println!("server {}: no snapshot, {refusal}", self.raft.id()),
         }
@@ -243,7 +248,7 @@ impl Store {
     }
 }
 
-/// A client that has gone hears nothing.
+/// Sends a response, ignoring clients that have disconnected.
 fn tell(client: &Sender<Answer>, answer: Answer) {
     let _ = client.send(answer);
 }

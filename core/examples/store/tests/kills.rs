@@ -1,8 +1,8 @@
-//! Servers are killed, stopped and replaced while clients write and read, and the
-//! simulator's checker judges what the clients were told.
+//! Kills, pauses and replaces server processes under client load, then checks the clients' history
+//! with the simulator's linearizability checker.
 //!
-//! It takes some ten seconds, or as many as `STORE_SECONDS` says. Killing a process leaves
-//! what it gave to the operating system, so that this cannot tell whether `fsync` was called.
+//! The test runs for about ten seconds, or for `STORE_SECONDS` if that is set. It cannot detect a
+//! missing `fsync`, because the page cache survives when a process is killed.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
@@ -20,10 +20,11 @@ use store::machine::Write;
 
 const CLIENTS: usize = 4;
 
-/// Nothing takes so long that is not broken, however busy the machine is.
+/// A timeout long enough that only a real failure exceeds it, even on a busy machine.
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// Keys are left alone after so many moments, so that histories of keys stay short.
+/// Number of logical clock ticks after which clients switch to new keys, to keep each key's history
+/// short.
 const MOMENTS_PER_KEY: u64 = 4000;
 
 #[test]
@@ -46,7 +47,7 @@ fn clients_cannot_tell_that_servers_are_killed() {
             .map(|client| client.join().expect("a client that ends"));
         told.flatten().collect::<Vec<_>>()
     });
-    // What was written long ago is still there.
+    // Read every key once more to check that old writes have survived.
     let keys: Vec<String> = by_key(&history).into_keys().collect();
     let mut client = Client::new(addresses, PATIENCE);
     for key in keys {
@@ -90,7 +91,7 @@ fn clients_cannot_tell_that_servers_are_killed() {
     }
 }
 
-/// Moments at which somebody asked or was answered, and when that ends.
+/// A logical clock that orders invocations and responses, and the test's end time.
 struct Clock {
     moments: AtomicU64,
     end: Instant,
@@ -105,7 +106,7 @@ impl Clock {
         Instant::now() < self.end
     }
 
-    /// Waits until the clients have asked and heard some more.
+    /// Blocks until the clients have completed a random number of further requests.
     fn go_on(&self) {
         let start = Instant::now();
         let enough = self.moments.load(SeqCst) + 50 + draw(500);
@@ -126,13 +127,13 @@ fn by_key(history: &History) -> BTreeMap<String, Vec<Call>> {
     keys
 }
 
-/// A client reads a key and writes it, over and over.
+/// Runs a client that repeatedly reads and then writes a key, and returns its history.
 fn ask(addresses: &[String], clock: &Clock) -> History {
     let mut client = Client::new(addresses.to_vec(), Duration::from_secs(3));
     let mut history = History::new();
     while clock.runs() {
         let key = format!("{}-{}", clock.next() / MOMENTS_PER_KEY, draw(3));
-        // Without an answer, a write may have happened or not.
+        // A write without a response may or may not have taken effect.
         let mut tell = |invoked, answer: io::Result<Step>, otherwise| {
             let returned = answer.is_ok().then(|| clock.next());
             let step = answer.unwrap_or(otherwise);
@@ -151,7 +152,7 @@ fn ask(addresses: &[String], clock: &Clock) -> History {
         tell(invoked, before.map(Step::Read), Step::Read(0));
 
         let invoked = clock.next();
-        // No other write has this value.
+        // The timestamp makes each written value unique.
         let new = invoked as Value;
         if draw(2) == 0 {
             let found = client.write(Write::Set(key.clone(), text(new)));
@@ -184,10 +185,10 @@ fn draw(below: u64) -> u64 {
     RandomState::new().hash_one(()) % below
 }
 
-/// Three servers, each a process.
+/// A cluster of three server processes.
 struct Cluster {
     folder: PathBuf,
-    /// One more than there are servers, for the next one.
+    /// Server addresses, plus one spare for a replacement server.
     addresses: Vec<String>,
     servers: Vec<Member>,
     next: u64,
@@ -197,7 +198,7 @@ struct Cluster {
 struct Member {
     id: ServerId,
     address: String,
-    /// What starts it.
+    /// Command-line arguments for starting the server.
     words: Vec<String>,
     process: Child,
 }
@@ -207,8 +208,8 @@ impl Cluster {
         let folder =
             Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("store-{}", process::id()));
         fs::create_dir_all(&folder).expect("a folder for the servers");
-        // Below those that the system gives to connections, so that none is taken
-        // while its server is down.
+        // Stay below the ephemeral port range, so that no outgoing connection takes a port while
+        // its server is down.
         let first = 20_000 + process::id() % 10_000;
         let addresses = (first..).map(|port| format!("127.0.0.1:{port}"));
         let free = addresses.filter(|address| TcpListener::bind(address).is_ok());
@@ -227,7 +228,7 @@ impl Cluster {
         cluster
     }
 
-    /// Starts a server that was not there before.
+    /// Starts a server with a new ID.
     fn begin(&mut self, how: &str, address: &str, addresses: &[String]) {
         let id = ServerId(self.next);
         self.next += 1;
@@ -242,7 +243,7 @@ impl Cluster {
         });
     }
 
-    /// Something bad happens, the clients go on, it is over, and they go on.
+    /// Injects one random fault, recovers from it, and waits for the clients to make progress.
     fn suffer(&mut self, clock: &Clock) {
         let place = draw(3) as usize;
         let what = match draw(4) {
@@ -281,7 +282,7 @@ impl Cluster {
         server.process = run(&self.folder, &server.words);
     }
 
-    /// A new server takes the place of this one.
+    /// Replaces the server at `index` with a new one through membership changes.
     fn replace(&mut self, place: usize) {
         let used = |address: &&String| {
             self.servers
@@ -305,7 +306,7 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         (0..self.servers.len()).for_each(|place| self.kill(place));
-        // After a failure, the journals may say why.
+        // Keep the journals for debugging if the test failed.
         if !thread::panicking() {
             fs::remove_dir_all(&self.folder).expect("a folder of ours");
         }
@@ -318,13 +319,13 @@ fn run(folder: &Path, words: &[String]) -> Child {
         .current_dir(folder)
         .args(words)
         .stdout(Stdio::null());
-    // It ends with this test, even if this test is killed.
+    // Make the server exit with the test, even if the test is killed.
     command.env("END_WITH_INPUT", "yes").stdin(Stdio::piped());
     command.spawn().expect("a server that starts")
 }
 
-/// Others lead when it wakes up. It is another process that wakes it: this test might be
-/// killed meanwhile.
+/// Suspends a process long enough for another server to be elected. A separate shell resumes it, in
+/// case the test is killed in the meantime.
 fn pause(process: &Child) {
     let script = "kill -STOP $0; sleep 0.5; kill -CONT $0";
     let id = process.id().to_string();
