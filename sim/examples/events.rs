@@ -1,8 +1,9 @@
-//! How many events per second the simulator takes natively, with all checks on,
-//! and how long a seek takes: `cargo run --release -p raftworks-sim --example events`.
+//! Benchmarks native simulator throughput, with all checks enabled, and seek latency.
 //!
-//! Fixed work, median of five. The load is a busy cluster: five servers, five
-//! clients that write without a pause, 2 % loss, 1 % duplication.
+//! Run it with `cargo run --release -p raftworks-sim --example events`.
+//!
+//! Each throughput figure is the median of five fixed-size runs. The workload is five servers and
+//! five clients that write continuously, with 2% message loss and 1% duplication.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -10,7 +11,7 @@ use std::time::Instant;
 use mimalloc::MiMalloc;
 use raftworks_sim::{Run, Scenario, Time, World};
 
-/// The command line's.
+/// Uses the same allocator as the CLI.
 #[global_allocator]
 static MEMORY: MiMalloc = MiMalloc;
 
@@ -29,7 +30,7 @@ fn median(mut values: Vec<f64>) -> f64 {
     values[values.len() / 2]
 }
 
-/// Events per second with all checks, and nothing kept for later.
+/// Measures events per second with all checks and without recording.
 fn stepping(scenario: &Arc<Scenario>) -> f64 {
     let rates = (0..5).map(|seed| {
         let mut world = World::new(Arc::clone(scenario), seed);
@@ -44,7 +45,7 @@ fn stepping(scenario: &Arc<Scenario>) -> f64 {
     median(rates.collect())
 }
 
-/// The same, with what a page needs to move in time.
+/// Measures events per second while recording the checkpoints and marks needed for seeking.
 fn recording(scenario: &Arc<Scenario>) -> f64 {
     let rates = (0..5).map(|seed| {
         let mut run = Run::new(Arc::clone(scenario), seed);
@@ -60,7 +61,7 @@ fn recording(scenario: &Arc<Scenario>) -> f64 {
 fn main() {
     let scenario = busy_cluster();
     if std::env::args().any(|word| word == "--count") {
-        // Work of a fixed size, for tools that count instructions.
+        // Run a fixed amount of work, for tools that count instructions.
         let mut world = World::new(scenario, 1);
         world.leave_packets_out();
         for _ in 0..EVENTS {

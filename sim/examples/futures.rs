@@ -1,5 +1,7 @@
-//! Which rule's absence shows in the futures of an innocent moment, and how soon:
-//! `cargo run --release -p raftworks-sim --example futures`.
+//! Disables each Raft rule in turn in a healthy run, and measures how quickly fuzzing from that
+//! state finds a violation.
+//!
+//! Run it with `cargo run --release -p raftworks-sim --example futures`.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -7,7 +9,7 @@ use std::time::Instant;
 use raftworks_sim::swarm::{Futures, Trouble};
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
 
-/// A leader was elected, and a client has written.
+/// Fork time. By then, a leader has been elected and a client has written.
 const FROM: Time = Time(1_500_000);
 const SPAN_US: u64 = 5_000_000;
 const MOST_EVENTS: u64 = 8_000_000;

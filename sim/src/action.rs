@@ -1,4 +1,18 @@
-//! What a reader or a scenario does to the cluster.
+//! Actions on a simulated cluster: faults, client requests and administrative commands.
+//!
+//! An [`Action`] comes from a scenario or from the user. It names servers with a [`Selector`], such
+//! as "the leader", which is resolved only when the action runs. An action that cannot be performed
+//! is still recorded as an event, with a [`SkipReason`].
+//!
+//! ```
+//! use std::sync::Arc;
+//! use raftworks_sim::{Action, Scenario, Selector, ServerId, Time, World};
+//!
+//! let scenario = Arc::new(Scenario::parse("servers 3\n").unwrap());
+//! let mut world = World::new(scenario, 42);
+//! world.act(Time(0), Action::Crash(Selector::Server(ServerId(2))));
+//! assert_eq!(world.resolve(&Selector::Down), [ServerId(2)]);
+//! ```
 
 use raftworks_core::{Index, ServerId};
 
@@ -10,136 +24,139 @@ use crate::link::LinkChange;
 use crate::refusal::Refusal;
 use crate::settings::{MemberSettings, Setting};
 
-/// One action. It becomes one event of the run.
+/// An operation on the simulated cluster. Each action is recorded as one event.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Action {
-    /// Stop these servers; what their disks have not finished writing is lost.
+    /// Crashes the servers. Their pending disk writes are lost.
     Crash(Selector),
-    /// Start these servers again from what their disks hold.
+    /// Restarts crashed servers from their durable state.
     Restart(Selector),
-    /// Stall these servers: memory stays, nothing happens in them.
+    /// Pauses the servers. They keep their in-memory state but process nothing.
     Pause(Selector),
-    /// End the stall; what was due happens now.
+    /// Resumes paused servers. Overdue timers, writes and messages are processed immediately.
     Resume(Selector),
-    /// Let these servers' election timeouts run out now.
+    /// Expires the servers' election timeouts immediately.
     TimeOut(Selector),
-    /// Let these servers start elections now, without asking first whether they can win.
+    /// Makes the servers start an election immediately, skipping pre-vote.
     Campaign(Selector),
-    /// Cut the links from each of the first to each of the second; the other
-    /// direction is as it was.
+    /// Cuts every link from `from` to `to`. The reverse direction is unaffected.
     Cut {
-        /// Senders.
+        /// The sending servers.
         from: Selector,
-        /// Receivers.
+        /// The receiving servers.
         to: Selector,
     },
-    /// Undo [`Action::Cut`].
+    /// Undoes [`Action::Cut`].
     Restore {
-        /// Senders.
+        /// The sending servers.
         from: Selector,
-        /// Receivers.
+        /// The receiving servers.
         to: Selector,
     },
-    /// Change how links treat messages, one direction.
+    /// Changes the settings of every link from `from` to `to`, in that direction only.
     SetLink {
-        /// Senders.
+        /// The sending servers.
         from: Selector,
-        /// Receivers.
+        /// The receiving servers.
         to: Selector,
-        /// What changes.
+        /// The settings to change.
         change: LinkChange,
     },
-    /// Cut all links between different groups, both ways, and restore those
-    /// within each. Servers in no group are as they were. A group that stands alone is
-    /// cut off from all others, and their links are as they were.
+    /// Partitions the network into groups of servers.
+    ///
+    /// Links between groups are cut in both directions, and links within a group are restored.
+    /// Servers in no group are unaffected. If there is only one group, it is isolated from all
+    /// other servers and no other link changes.
     Partition(Vec<Vec<Selector>>),
-    /// Restore all links.
+    /// Restores all links and removes any attacker from them.
     Heal,
-    /// Heal a core for good, which the simulator chooses, and leave the rest
-    /// broken for good: what a chaotic run ends with, to see whether the cluster
-    /// recovers.
+    /// Starts the recovery phase that ends a fuzzed run and tests liveness.
+    ///
+    /// The simulator chooses a quorum and heals it permanently. The other servers stay faulty.
     Settle,
-    /// The reader's client writes, asking this server first.
+    /// Submits a write from the user's client.
     Write {
         /// The key to set.
         key: String,
-        /// The value to set it to.
+        /// The new value.
         value: String,
-        /// Whom it asks first; the leader, when nobody is named.
+        /// The server to contact first. Defaults to the one that the client believes is the leader.
         to: Option<Selector>,
     },
-    /// The reader's client reads, asking this server first.
+    /// Submits a read from the user's client.
     Read {
         /// The key to read.
         key: String,
-        /// What makes the answer current, if anything.
+        /// The read protocol, which determines whether the result can be stale.
         mode: ReadMode,
-        /// Whom it asks first; the leader, when nobody is named.
+        /// The server to contact first. Defaults to the one that the client believes is the leader.
         to: Option<Selector>,
     },
-    /// The reader's client sets a key if it has the expected value.
+    /// Submits a compare-and-set from the user's client.
     CompareAndSet {
-        /// The key.
+        /// The key to update.
         key: String,
-        /// The value that it must have; none, if there must be none.
+        /// The expected current value, or `None` if the key must be absent.
         expected: Option<String>,
-        /// The value that it gets.
+        /// The new value.
         value: String,
-        /// Whom it asks first; the leader, when nobody is named.
+        /// The server to contact first. Defaults to the one that the client believes is the leader.
         to: Option<Selector>,
     },
-    /// The reader's client sends its last request once more.
+    /// Resends the most recent request of the user's client.
     SendAgain {
-        /// Whom it asks; the leader, when nobody is named.
+        /// The server to contact. Defaults to the one that the client believes is the leader.
         to: Option<Selector>,
     },
-    /// The reader's client gives up what it waits for, and never knows what
-    /// became of it.
+    /// Abandons the pending request of the user's client, leaving its outcome unknown.
     Abandon,
-    /// Hand leadership to this server (dissertation 3.10).
+    /// Transfers leadership (dissertation §3.10).
     Transfer {
-        /// The next leader.
+        /// The server that should become leader.
         to: Selector,
-        /// Who is asked to do it; the leader, when nobody is named.
+        /// The server that receives the request. Defaults to the leader.
         by: Option<Selector>,
     },
-    /// Change who takes part (§6).
+    /// Requests a membership change (§6).
     Change {
-        /// How.
+        /// The requested change.
         change: MemberChange,
-        /// Who is asked to do it; the leader, when nobody is named.
+        /// The server that receives the request. Defaults to the leader.
         by: Option<Selector>,
     },
-    /// What an operator does when a quorum is gone for ever: this server starts again, and
-    /// takes these for the members, without asking anybody. Committed entries can be lost.
+    /// Restarts a server with a new configuration, bypassing consensus.
+    ///
+    /// This is an operator's last resort after a quorum is permanently lost. It can lose committed
+    /// entries.
     ForceMembers {
-        /// The members from now on.
+        /// The members of the new configuration.
         members: MemberSettings,
-        /// The server.
+        /// The server to restart.
         on: Selector,
     },
-    /// Let these servers take a snapshot and compact their logs (§7).
+    /// Makes the servers take a snapshot and compact their logs (§7).
     Snapshot(Selector),
-    /// Crash these servers, and lose everything that is on their disks.
+    /// Crashes the servers and erases their disks.
     Wipe(Selector),
-    /// Let servers count again that lost what they had acknowledged.
+    /// Tells the leader to count these servers toward quorums again after they lost entries that
+    /// they had acknowledged.
     Readmit(Selector),
-    /// Change an option of Raft, on all servers.
+    /// Changes a Raft setting on all servers.
     Switch(Setting),
-    /// Lose this message.
+    /// Drops an in-flight message.
     Drop(MessageId),
-    /// Send a copy of this message after it, with an identity of its own.
+    /// Sends a copy of an in-flight message. The copy gets its own ID.
     Duplicate(MessageId),
-    /// Stop this message where it is.
+    /// Holds an in-flight message until it is released.
     Hold(MessageId),
-    /// Let a held message go on.
+    /// Releases a held message.
     Release(MessageId),
-    /// A fault of another kind, or the undoing of one.
+    /// Injects or reverts a [`Fault`].
     Fault(Fault),
-    /// What an attacker does, or what keeps it out.
+    /// Performs an attack or a countermeasure.
     Attack(Attack),
-    /// The scenario steps back: it does and says nothing any more. Where a line of a
-    /// scenario says so, that concerns the lines above it.
+    /// Hands control to the user by cancelling the scenario's remaining actions and captions. As a
+    /// line in a scenario, it cancels only the lines above it.
     TakeOver,
 }
 
@@ -204,7 +221,8 @@ impl Action {
         selectors_of!(self)
     }
 
-    /// The same for this server, where it can be done to any.
+    /// Returns this action with `server` as its target. Actions without a replaceable target are
+    /// returned unchanged.
     #[must_use]
     pub fn aimed_at(mut self, server: ServerId) -> Action {
         if let Some(target) = self.target_mut() {
@@ -213,7 +231,7 @@ impl Action {
         self
     }
 
-    /// Whether a client asks for something, and nobody touches the cluster.
+    /// Returns whether this is a client operation rather than a fault or an administrative command.
     pub fn is_request(&self) -> bool {
         matches!(
             self,
@@ -225,8 +243,8 @@ impl Action {
         )
     }
 
-    /// The servers that it is done to or that are asked first, where they are all that it
-    /// says of servers.
+    /// Returns the selector that [`Action::with_target`] would replace: the affected servers, or
+    /// the server that a client contacts first.
     pub(crate) fn target(&self) -> Option<Selector> {
         self.clone().target_mut().cloned()
     }
@@ -251,32 +269,33 @@ impl Action {
     }
 }
 
-/// A change of the members.
+/// A membership change.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum MemberChange {
-    /// One more voter, or a learner becomes one.
+    /// Adds a voter, or promotes a learner.
     AddVoter(Selector),
-    /// One more learner, or a voter becomes one.
+    /// Adds a learner, or demotes a voter.
     AddLearner(Selector),
-    /// One more voter that keeps no commands.
+    /// Adds a witness: a voter that stores no commands.
     AddWitness(Selector),
-    /// One server less.
+    /// Removes a server.
     Remove(Selector),
-    /// These instead, by joint consensus; it ends by itself, or stays joint.
+    /// Replaces the members using joint consensus.
     Replace {
         /// The new members.
         members: MemberSettings,
-        /// Whether it waits for [`MemberChange::Leave`].
+        /// Whether to stay in the joint configuration until [`MemberChange::Leave`] instead of
+        /// leaving it automatically.
         stay: bool,
     },
-    /// End a joint configuration.
+    /// Leaves a joint configuration.
     Leave,
-    /// Quorums of other sizes.
+    /// Changes the election and commit quorum sizes.
     Quorums(raftworks_core::Quorums),
 }
 
 impl MemberChange {
-    /// The one server that comes or goes.
+    /// Returns the server being added or removed, if this is a single-server change.
     pub fn whom(&self) -> Option<&Selector> {
         match self {
             MemberChange::AddVoter(who)
@@ -288,54 +307,54 @@ impl MemberChange {
     }
 }
 
-/// Which servers an action means. Resolved at the moment it happens.
+/// A set of servers, described by ID, role or state and resolved when an action runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Selector {
-    /// This one.
+    /// The server with this ID.
     Server(ServerId),
-    /// The leader: of several, the one with the highest term that is up.
+    /// The leader. If several servers are up and consider themselves leader, the one with the
+    /// highest term.
     Leader,
-    /// The lowest-numbered server that is up and does not lead.
+    /// The lowest-numbered server that is up and is not a leader.
     Follower,
-    /// All servers that are up and do not lead.
+    /// All servers that are up and are not leaders.
     Followers,
-    /// The servers that are down.
+    /// All crashed servers.
     Down,
     /// All servers.
     All,
     /// All servers that are up.
     Up,
-    /// The servers that are stalled.
+    /// All paused servers.
     Paused,
-    /// The servers that are up and ask for votes, or whether they would get them.
+    /// All candidates and pre-candidates that are up.
     Candidates,
-    /// Those who vote, in the leader's configuration; without a leader, in the
-    /// latest one that a server has.
+    /// The voters in the leader's configuration or, if there is no leader, in the latest
+    /// configuration on any server.
     Voters,
-    /// Those who receive the log without a vote, in the same configuration.
+    /// The learners in the configuration used by [`Selector::Voters`].
     Learners,
-    /// The voters that keep no commands, in the same configuration.
+    /// The witnesses in the configuration used by [`Selector::Voters`].
     Witnesses,
-    /// The fewest voters that are more than half of them: the leader, then those
-    /// that are up, then those that are down, each by their numbers.
+    /// A minimal majority of the voters. Prefers the leader, then servers that are up, then lower
+    /// IDs.
     Majority,
     /// The voters that are not in [`Selector::Majority`].
     Minority,
-    /// The server that is up and whose log is the most up-to-date (§5.4.1); the
-    /// lowest-numbered of several.
+    /// The server with the most up-to-date log (§5.4.1) among those that are up. The lowest ID wins
+    /// a tie.
     Newest,
-    /// The server that is up and whose log is the least up-to-date.
+    /// The server with the least up-to-date log among those that are up.
     Oldest,
-    /// The servers whose logs have an entry at this index, or had it before a
-    /// snapshot took its place.
+    /// The servers that have an entry at this index, in the log or compacted into a snapshot.
     With(Index),
     /// The servers whose logs end before this index.
     Without(Index),
-    /// In a partition: the servers that no other group names.
+    /// In a partition, the servers that no group selects explicitly.
     Rest,
-    /// The servers that the scenario gave this name.
+    /// The servers that the scenario bound to this name.
     Named(String),
-    /// All that these mean.
+    /// The union of several selectors.
     Several(Vec<Selector>),
 }
 
@@ -345,64 +364,64 @@ impl From<ServerId> for Selector {
     }
 }
 
-/// Who did it.
+/// The origin of an action.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Author {
     /// A line of the scenario.
     Scenario,
-    /// The reader.
+    /// The user.
     Reader,
 }
 
-/// What keeps an action from being done.
+/// An unmet precondition that prevents an action from being performed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Hindrance {
-    /// This server is down.
+    /// The server is down.
     Down(ServerId),
-    /// This server is stalled.
+    /// The server is paused.
     Paused(ServerId),
-    /// This server leads, and waits for no election timeout.
+    /// The server is the leader, so it has no election timeout.
     Leads(ServerId),
-    /// This server may not lead, and starts no election.
+    /// The server is not eligible to become leader, so it does not start elections.
     MayNotLead(ServerId),
-    /// This server promised its leader to keep quiet while a lease runs.
+    /// The server promised not to campaign during the leader's lease.
     Promised(ServerId),
-    /// This server has nothing to put into a new snapshot.
+    /// The server has applied no entries since its last snapshot.
     NothingApplied(ServerId),
-    /// A server is to be parted from itself.
+    /// The action names a link from this server to itself.
     NoLink(ServerId),
-    /// Healing would promise nothing.
+    /// No set of servers could be healed so that progress is guaranteed.
     TooFewMayLead,
-    /// No copy of this server's disk was taken.
+    /// The server's disk has no backup.
     NoCopy(ServerId),
-    /// The reader's client asked for nothing yet, or waits for nothing.
+    /// The user's client has no request to resend or abandon.
     NothingAsked,
-    /// No such message was read there, or is on its way, or is held.
+    /// No matching message has been captured, is in flight or is being held.
     NoSuchMessage,
-    /// No administrator has signed it.
+    /// The membership change lacks an administrator's signature.
     NotSigned,
 }
 
-/// Why an action could not be done. It is recorded all the same, and changes
-/// nothing.
+/// The reason why an action was skipped. A skipped action is recorded as an event but has no
+/// effect.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Skipped {
-    /// The selector means no server at this moment.
+    /// The selector currently matches no server.
     Nobody(Selector),
-    /// The selector means several servers, and this is done to one.
+    /// The selector matches several servers, but the action needs exactly one.
     Several(Selector),
-    /// There is no such server.
+    /// No server has this ID.
     NoSuchServer(ServerId),
-    /// There is no such message any more, or not yet.
+    /// No message with this ID is in flight.
     NoSuchMessage(MessageId),
-    /// Everything it would do is so already (a server that is down cannot crash).
+    /// The action would change nothing, such as crashing a server that is already down.
     NothingToDo,
-    /// Somebody is in no state for it.
+    /// A precondition of the action does not hold.
     NotPossible(Hindrance),
-    /// Its disk cannot be read.
+    /// The server's disk is corrupt.
     Unreadable(ServerId),
-    /// The reader's client still waits for an answer to many requests.
+    /// The user's client has too many queued requests.
     ClientBusy,
-    /// The server that was asked said no, for this reason.
+    /// The server refused the request.
     Refused(Refusal),
 }

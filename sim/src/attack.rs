@@ -1,7 +1,8 @@
-//! What an attacker does who sits on the links between servers, or has a server's keys.
+//! Attacks on the links between servers: eavesdropping, replay, tampering and forgery.
 //!
-//! This file says what can be done. What comes of it is in `world/attacker`, how it is
-//! written in `scenario/print_fault` and `scenario/parse/attack`.
+//! The attacker controls the network and can steal servers' keys. This module defines the attacks
+//! and builds forged messages. Whether a receiver accepts them depends on the cluster's transport
+//! protection.
 
 use raftworks_core::{Body, Entry, Index, Message, Payload, Round, ServerId, Term};
 
@@ -12,54 +13,54 @@ use crate::flight::MessageKind;
 use crate::node::SimNode;
 use crate::protection::Seal;
 
-/// One step of an attacker, or of those who keep it out.
+/// An attacker's action, or a countermeasure against it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Attack {
-    /// Read what these servers say to each other from now on, one direction.
+    /// Starts eavesdropping on the links from `from` to `to`, in that direction only.
     Tap {
-        /// Senders.
+        /// The sending servers.
         from: Selector,
-        /// Receivers.
+        /// The receiving servers.
         to: Selector,
     },
-    /// Send once more what was read last.
+    /// Resends the most recently captured matching message.
     Replay(Passing),
-    /// Send to somebody else what was read last. To its sender, it comes as if from its
-    /// receiver.
+    /// Sends the most recently captured matching message to a different server. A message reflected
+    /// to its sender appears to come from its original receiver.
     Redirect {
-        /// What.
+        /// The filter that selects the captured message.
         message: Passing,
-        /// To whom.
+        /// The new receiver.
         to: Selector,
     },
-    /// Change such messages from now on, as they pass.
+    /// Tampers with all future matching messages in transit.
     Alter {
-        /// Which ones.
+        /// The messages to tamper with.
         message: Passing,
-        /// What they say instead.
+        /// The content to substitute.
         lie: Lie,
     },
-    /// Send what nobody has said.
+    /// Injects a message that no server sent.
     Forge {
-        /// In whose name, and to whom.
+        /// The message's kind, claimed sender and receiver.
         message: Passing,
-        /// What it says.
+        /// The message's content.
         lie: Lie,
     },
-    /// Ask the leader for other members, as only an administrator may.
+    /// Impersonates an administrator and asks the leader for a membership change.
     ForgeChange(MemberChange),
-    /// Stop the latest such message where it is.
+    /// Holds the most recently sent matching message.
     Hold(Passing),
-    /// Let the one go on that has been held for longest.
+    /// Releases the oldest matching message that is being held.
     Release(Passing),
-    /// Have the keys that these servers have now, until they are renewed.
+    /// Steals the servers' current keys, which work until the next key rotation.
     StealKeys(Selector),
-    /// Everybody who takes part has new keys.
+    /// Rotates the keys of all members.
     RenewKeys,
 }
 
 impl Attack {
-    /// Whether somebody hears what is not true.
+    /// Returns whether the attack replays, redirects, alters or forges a message.
     pub fn is_lie(&self) -> bool {
         matches!(
             self,
@@ -72,43 +73,43 @@ impl Attack {
     }
 }
 
-/// Messages, by what they are and where they pass.
+/// A filter that matches messages by kind, sender and receiver.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Passing {
-    /// What.
+    /// The message kind.
     pub kind: MessageKind,
-    /// From whom.
+    /// The sending servers.
     pub from: Selector,
-    /// To whom.
+    /// The receiving servers.
     pub to: Selector,
 }
 
-/// What a message says that is not true. Where nothing is said, it is what the receiver
-/// believes most easily.
+/// The false content of a forged or altered message. Unspecified fields take the values that the
+/// receiver is most likely to accept.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Lie {
-    /// The sender's term.
+    /// The term that the sender appears to be in.
     pub term: Option<Term>,
-    /// A key and its value, which the log has in an entry.
+    /// The key and value of a write to plant in the log.
     pub entry: Option<(String, String)>,
-    /// That all of it is committed.
+    /// Whether to claim that all entries up to the message's last one are committed.
     pub committed: bool,
 }
 
-/// How an attacker made a message.
+/// The way in which an attacker produced a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Trick {
-    /// It was sent before.
+    /// A captured message was resent.
     Replayed,
-    /// It was meant for somebody else.
+    /// A captured message was sent to a different receiver.
     Redirected,
-    /// It said something else.
+    /// A genuine message was modified in transit.
     Altered,
-    /// Nobody sent it.
+    /// The attacker created the message.
     Forged,
 }
 
-/// The kinds of messages that can be forged.
+/// The message kinds that an attacker can forge.
 pub const FORGED_KINDS: [MessageKind; 7] = [
     MessageKind::RequestVote,
     MessageKind::RequestVoteReply,
@@ -122,13 +123,15 @@ pub const FORGED_KINDS: [MessageKind; 7] = [
 impl Lie {
     fn payload(&self) -> Option<Payload<Command>> {
         let (key, value) = self.entry.as_ref()?;
-        // Nobody asked for it.
+        // No client submitted this command.
         let command = Command::new(ClientId(0), 0, key, value);
         Some(Payload::Command(command))
     }
 
-    /// A message that says it. `receiver` is what the attacker knows of whom it is for,
-    /// which is all that was ever said on the links.
+    /// Builds a forged message of the given kind.
+    ///
+    /// The state of `receiver` stands in for everything that the attacker could have learned by
+    /// eavesdropping.
     pub(crate) fn tell(
         &self,
         kind: MessageKind,
@@ -158,7 +161,7 @@ impl Lie {
             },
             MessageKind::AppendEntriesReply => Body::AppendEntriesAccepted {
                 match_index: last.index,
-                // The leader takes it for its latest one.
+                // The leader treats this as its latest round.
                 round: Round(u64::MAX),
                 lacks_commands: false,
             },
@@ -190,7 +193,7 @@ impl Lie {
         }
     }
 
-    /// Makes a message say it. Says whether it is another message then.
+    /// Writes the false content into `message`. Returns whether the message changed.
     pub(crate) fn alter(&self, message: &mut Message<Command>) -> bool {
         let before = message.clone();
         message.term = self.term.unwrap_or(message.term);
@@ -224,7 +227,7 @@ impl Lie {
     }
 }
 
-/// What was read last of one kind on one direction of a link.
+/// The most recently captured message of one kind on one directed link.
 #[derive(Clone, Debug)]
 pub(crate) struct Overheard {
     pub(crate) message: Message<Command>,

@@ -1,22 +1,21 @@
-//! A growing list whose clones share their history.
+//! A growable vector with cheap clones, built from reference-counted chunks.
 //!
-//! A checkpoint of a cluster is a clone of it, and everything that grows with
-//! the run (a disk's log, what the checks remember) is kept in one of these, so
-//! that a checkpoint costs a few pointers and not the run so far.
+//! A checkpoint is a clone of the whole simulated cluster. Everything that grows with the run, such
+//! as logs and checker state, is stored in a [`ChunkedVec`], so a checkpoint shares that history
+//! instead of copying it.
 
 use std::sync::Arc;
 
 /// Elements per shared chunk.
 const CHUNK: usize = 128;
 
-/// A list that is appended to, read and truncated, and cloned cheaply.
+/// A vector whose clones share all full chunks, with copy-on-write.
 ///
-/// Only whole chunks are shared. The elements after them are the list's own, so that
-/// appending one asks nobody whether the list is shared.
+/// The trailing elements are owned exclusively, so `push` never has to check a reference count.
 #[derive(Clone, Debug)]
 pub struct Chunked<T> {
     chunks: Vec<Arc<Vec<T>>>,
-    /// At most one chunk's elements.
+    /// Elements after the last shared chunk. Holds at most `CHUNK_LEN` elements.
     rest: Vec<T>,
 }
 
@@ -30,24 +29,24 @@ impl<T> Default for Chunked<T> {
 }
 
 impl<T> Chunked<T> {
-    /// How many elements there are.
+    /// Returns the number of elements.
     #[inline]
     pub fn len(&self) -> usize {
         self.shared() + self.rest.len()
     }
 
-    /// How many of them are in whole chunks.
+    /// Returns the number of elements in shared chunks.
     #[inline]
     fn shared(&self) -> usize {
         self.chunks.len() * CHUNK
     }
 
-    /// Whether there are none.
+    /// Returns whether the vector is empty.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The element at this place, counted from 0.
+    /// Returns the element at `index`, or `None` if it is out of bounds.
     #[inline]
     pub fn get(&self, place: usize) -> Option<&T> {
         match place.checked_sub(self.shared()) {
@@ -56,12 +55,12 @@ impl<T> Chunked<T> {
         }
     }
 
-    /// The last element.
+    /// Returns the last element, or `None` if the vector is empty.
     pub fn last(&self) -> Option<&T> {
         self.get(self.len().checked_sub(1)?)
     }
 
-    /// The elements from this place on, in order.
+    /// Iterates over the elements from `index` onwards.
     pub fn iter_from(&self, place: usize) -> impl Iterator<Item = &T> {
         let whole = (place / CHUNK).min(self.chunks.len());
         let chunks = self.chunks.get(whole..).unwrap_or_default().iter();
@@ -69,7 +68,9 @@ impl<T> Chunked<T> {
         shared.chain(&self.rest).skip(place - whole * CHUNK)
     }
 
-    /// How many elements at the beginning fulfil this, when no later one does.
+    /// Returns the index of the first element for which `predicate` is false, by binary search.
+    ///
+    /// All elements that satisfy `predicate` must precede all that do not.
     pub fn partition_point(&self, fulfils: impl Fn(&T) -> bool) -> usize {
         let whole = self
             .chunks
@@ -78,7 +79,7 @@ impl<T> Chunked<T> {
         whole * CHUNK + next.partition_point(fulfils)
     }
 
-    /// All elements in order.
+    /// Iterates over all elements in order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> {
         let shared = self.chunks.iter().flat_map(|chunk| chunk.iter());
         shared.chain(&self.rest)
@@ -93,7 +94,7 @@ impl<T> Chunked<T> {
         self.rest.push(element);
     }
 
-    /// The elements after the last whole chunk become one.
+    /// Moves the full tail into a new shared chunk.
     #[cold]
     fn share_rest(&mut self) {
         let whole = std::mem::replace(&mut self.rest, Vec::with_capacity(CHUNK));
@@ -102,7 +103,8 @@ impl<T> Chunked<T> {
 }
 
 impl<T: Clone> Chunked<T> {
-    /// Changes the element at this place, which must exist.
+    /// Returns a mutable reference to the element at `index`, or `None` if it is out of bounds.
+    /// Copies the element's chunk first if a clone shares it.
     #[inline]
     pub fn get_mut(&mut self, place: usize) -> Option<&mut T> {
         match place.checked_sub(self.shared()) {
@@ -111,7 +113,7 @@ impl<T: Clone> Chunked<T> {
         }
     }
 
-    /// Keeps the first `len` elements.
+    /// Shortens the vector to at most `len` elements.
     pub fn truncate(&mut self, len: usize) {
         if let Some(own) = len.checked_sub(self.shared()) {
             return self.rest.truncate(own);

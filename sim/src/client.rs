@@ -1,4 +1,7 @@
-//! Clients: participants that ask, are redirected, lose patience and ask again.
+//! Simulated clients, and the requests and responses that they exchange with servers.
+//!
+//! A client sends each request to the server it believes to be the leader, follows redirects, and
+//! retries on another server after a timeout.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -8,52 +11,53 @@ use raftworks_core::{Index, ServerId, Time};
 use crate::command::{Change, Command, Outcome};
 use crate::workload::{ClientSettings, key_name};
 
-/// Names a client. Client 0 is the reader; those of the scenario are 1, 2, 3, …
+/// Identifier of a client. Client 0 is the interactive user, and the scenario's clients are
+/// numbered from 1.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "report", derive(serde::Serialize))]
 pub struct ClientId(pub u32);
 
 impl ClientId {
-    /// The reader.
+    /// The client controlled by the interactive user.
     pub const READER: ClientId = ClientId(0);
 }
 
-/// The most writes of the reader that may wait for their turn.
+/// Maximum number of writes that the user's client can queue.
 pub(crate) const MAX_WAITING_WRITES: usize = 16;
 
-/// What makes the answer to a read current.
+/// Protocol used to serve a read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum ReadMode {
-    /// The leader asked a quorum (dissertation 6.4). A follower asks the leader.
+    /// `ReadIndex`: the leader confirms its leadership with a quorum (dissertation 6.4). A follower
+    /// gets the read index from the leader.
     Index,
-    /// The leader trusts its lease (dissertation 6.4.1).
+    /// Lease read: the leader relies on its lease instead of contacting a quorum (dissertation
+    /// 6.4.1).
     Lease,
-    /// Nothing: whoever is asked answers with what it has.
+    /// Stale read: any server responds from its local state.
     Stale,
-    /// The read is an entry of the log, and the answer what it finds there
-    /// (dissertation 6.4).
+    /// The read is appended to the log and returns the value at its index (dissertation 6.4).
     Log,
 }
 
-/// What a client asks for.
+/// An operation that a client requests.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Invocation {
-    /// Something that goes through the log: a write, a compare-and-set, or a
-    /// read that is an entry.
+    /// A command that goes through the log: a write, a compare-and-set or a log read.
     Command(Command),
-    /// A read beside the log.
+    /// A read that bypasses the log.
     Read {
-        /// Counts the client's reads and commands together.
+        /// Sequence number. A client's reads and commands share one counter.
         sequence: u64,
-        /// The key.
+        /// Key to read.
         key: Arc<str>,
-        /// What makes the answer current.
+        /// Protocol used to serve the read.
         mode: ReadMode,
     },
 }
 
 impl Invocation {
-    /// Which of the client's requests this is.
+    /// Returns the client's sequence number for this operation.
     pub fn sequence(&self) -> u64 {
         match self {
             Invocation::Command(command) => command.sequence(),
@@ -61,7 +65,7 @@ impl Invocation {
         }
     }
 
-    /// The key that it is about.
+    /// Returns the key that the operation accesses.
     pub fn key(&self) -> &str {
         match self {
             Invocation::Command(command) => command.key(),
@@ -70,7 +74,7 @@ impl Invocation {
     }
 }
 
-/// In few words: `x=5`, or `x?`.
+/// Formats the operation compactly, as in `x=5` or `x?`.
 impl std::fmt::Display for Invocation {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
@@ -80,78 +84,80 @@ impl std::fmt::Display for Invocation {
     }
 }
 
-/// A client's request.
+/// A request from a client to a server.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Request {
-    /// Who asks.
+    /// Client that sent the request.
     pub client: ClientId,
-    /// What for.
+    /// Requested operation.
     pub invocation: Invocation,
 }
 
-/// A server's answer to a request.
+/// A response from a server to a client.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Response {
-    /// Which of the client's commands it is about.
+    /// Sequence number of the request.
     pub sequence: u64,
-    /// The answer.
+    /// Result of the request.
     pub answer: Answer,
 }
 
-/// What a server answers.
+/// The result of a client request.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Answer {
-    /// The command is committed and applied.
+    /// The command was committed and applied.
     Done {
-        /// Its entry.
+        /// Log index of the command.
         index: Index,
-        /// What it came to.
+        /// Result of applying the command.
         outcome: Outcome,
     },
-    /// What was read.
+    /// The read succeeded.
     Value {
-        /// The value, if the key has one.
+        /// Value of the key, or `None` if it is unset.
         value: Option<Arc<str>>,
-        /// What the server had applied.
+        /// Last index that the server had applied when it served the read.
         applied: Index,
     },
-    /// Ask the leader.
+    /// The server is not the leader.
     NotLeader {
-        /// Who that is, if the server knows.
+        /// Current leader, if the server knows it.
         leader: Option<ServerId>,
     },
-    /// The entry was overwritten by another leader's: the command did not happen.
+    /// Another leader overwrote the command's entry, so this attempt had no effect.
     Overwritten,
-    /// Not now: ask again.
+    /// The server cannot handle the request now. The client should retry.
     Busy,
-    /// The command has failed. No server knows that of an entry that it has: only one
-    /// without a rule says so.
+    /// The command failed definitively.
+    ///
+    /// A correct server cannot know this about an entry in its log, so this is sent only when a
+    /// rule is disabled.
     Failed,
 }
 
-/// What a client has to get done.
+/// A client operation that is queued or in flight, with its retry state.
 #[derive(Clone, Debug)]
 pub struct Operation {
-    /// What it asks for.
+    /// Requested operation.
     pub invocation: Invocation,
-    /// Its number in the history, once the client has asked.
+    /// Number of the operation in the history, assigned when it is first sent.
     pub(crate) record: u64,
-    /// When the client first asked, once it has.
+    /// Time of the first attempt, or `None` if the operation has not been sent yet.
     pub asked_at: Option<Time>,
-    /// Whom it asked last.
+    /// Server that received the latest attempt.
     pub asked: ServerId,
-    /// Whom it asked last of its own accord. Servers that send it to each other
-    /// must not keep it from asking the others.
+    /// Last server that the client chose itself, rather than by redirect. Retries rotate from here,
+    /// so that a redirect loop cannot keep the client from trying the other servers.
     pub(crate) tried: ServerId,
-    /// How often it asked.
+    /// Number of attempts so far.
     pub attempts: u32,
-    /// How often it was sent elsewhere since it last waited.
+    /// Number of redirects followed since the client last waited.
     pub(crate) redirects: u32,
-    /// Whether the server that was asked last refused.
+    /// Whether the latest attempt was refused.
     pub(crate) refused: bool,
-    /// When the client asks again, or gives up.
+    /// Time at which the client retries or gives up.
     pub(crate) wakes_at: Option<Time>,
-    /// When the client gives up, whatever it hears until then.
+    /// Time at which the client abandons the operation, however the attempts have gone until then.
     pub(crate) gives_up_at: Option<Time>,
 }
 
@@ -172,28 +178,29 @@ impl Operation {
     }
 }
 
-/// A client. It has at most one operation under way, or as many as its settings
-/// allow (dissertation, section 6.3).
+/// A simulated client.
+///
+/// It has at most one operation in flight, unless its settings allow more (dissertation 6.3).
 #[derive(Clone, Debug)]
 pub struct Client {
     pub(crate) id: ClientId,
     pub(crate) settings: ClientSettings,
     pub(crate) automatic: bool,
     pub(crate) sequence: u64,
-    /// How often it had something to ask, and too much under way.
+    /// Number of operations skipped because too many were already in flight.
     pub(crate) skipped: u64,
-    /// In the order in which they began.
+    /// Operations in flight, oldest first.
     pub(crate) under_way: Vec<Operation>,
     pub(crate) waiting: VecDeque<Operation>,
     pub(crate) leader_hint: ServerId,
-    /// When it begins its next operation by itself.
+    /// Time at which the client starts its next automatic operation.
     pub(crate) begins_at: Option<Time>,
-    /// The earliest time at which it does something by itself.
+    /// Earliest of the client's timers.
     pub(crate) wakes_at: Option<Time>,
     pub(crate) last_request: Option<Request>,
-    /// The keys that it asks for by itself.
+    /// Keys used by the client's automatic operations.
     pub(crate) keys: Arc<[Arc<str>]>,
-    /// What it takes for their values, when it compares and sets.
+    /// Last known value of each key, used as the expected value in a compare-and-set.
     pub(crate) known: Vec<Option<Arc<str>>>,
     pub(crate) completed: u64,
     pub(crate) abandoned: u64,
@@ -201,8 +208,7 @@ pub struct Client {
 }
 
 impl Client {
-    /// A client that has not done anything. The reader has number 0; the others
-    /// act by themselves.
+    /// Creates an idle client. Client 0 is the user's, and all others generate their own requests.
     pub(crate) fn new(number: u32, settings: ClientSettings) -> Client {
         let keys = if number > 0 { settings.keys } else { 0 };
         let keys: Arc<[Arc<str>]> = (0..keys).map(|place| key_name(place).into()).collect();
@@ -227,58 +233,57 @@ impl Client {
         }
     }
 
-    /// Its name.
+    /// Returns the client's id.
     pub fn id(&self) -> ClientId {
         self.id
     }
 
-    /// What it is like.
+    /// Returns the client's workload settings.
     pub fn settings(&self) -> &ClientSettings {
         &self.settings
     }
 
-    /// What it waits for, if it waits: of several, what it asked for first.
+    /// Returns the oldest operation in flight, if any.
     pub fn current(&self) -> Option<&Operation> {
         self.under_way.first()
     }
 
-    /// Everything that it waits for.
+    /// Returns all operations in flight, oldest first.
     pub fn under_way(&self) -> &[Operation] {
         &self.under_way
     }
 
-    /// What it will ask for next.
+    /// Returns the queued operations that have not been sent yet.
     pub fn waiting(&self) -> impl Iterator<Item = &Operation> {
         self.waiting.iter()
     }
 
-    /// Whom it takes for the leader.
+    /// Returns the server that the client believes to be the leader.
     pub fn leader_hint(&self) -> ServerId {
         self.leader_hint
     }
 
-    /// When it will act by itself: send its next request, or lose its patience.
+    /// Returns the time at which the client next sends a request or times out.
     pub fn wakes_at(&self) -> Option<Time> {
         self.wakes_at
     }
 
-    /// How many operations it completed.
+    /// Returns the number of completed operations.
     pub fn completed(&self) -> u64 {
         self.completed
     }
 
-    /// How many operations it gave up, without knowing what became of them.
+    /// Returns the number of operations that the client abandoned without learning their result.
     pub fn abandoned(&self) -> u64 {
         self.abandoned
     }
 
-    /// The operation that it completed last, and the answer.
+    /// Returns the most recently completed operation and its response.
     pub fn last_completed(&self) -> Option<&(Invocation, Answer)> {
         self.last_completed.as_ref()
     }
 
-    /// The first of its commands that it has no answer to, if the next one
-    /// has this number.
+    /// Returns the lowest sequence number of any command in flight, or `next` if there is none.
     pub(crate) fn unanswered(&self, next: u64) -> u64 {
         let commands = self.under_way.iter().filter_map(|operation| {
             let Invocation::Command(command) = &operation.invocation else {
@@ -289,7 +294,7 @@ impl Client {
         commands.min().unwrap_or(next)
     }
 
-    /// It knows now what a key holds, and how it knows that.
+    /// Updates the last known value of a key from a response.
     pub(crate) fn learn(&mut self, invocation: &Invocation, answer: &Answer) {
         let value = match answer {
             Answer::Value { value, .. } => value.clone(),
@@ -314,7 +319,7 @@ impl Client {
         }
     }
 
-    /// Finds anew when it acts by itself.
+    /// Recomputes `wakes_at` from the client's timers.
     pub(crate) fn set_alarm(&mut self) {
         let own = self.under_way.iter().filter_map(|o| o.wakes_at).min();
         self.wakes_at = match (own, self.begins_at) {

@@ -1,37 +1,41 @@
-//! A server's clock: what time the server believes it is, and when, in virtual time,
-//! it will believe that it is a given time.
+//! Per-server clocks that can drift, stop and jump.
+//!
+//! The simulator schedules events in virtual time, but each server sees only its own local time. A
+//! [`Clock`] converts in both directions: to local time for the server's inputs, and back to
+//! virtual time for its deadlines.
 
 use raftworks_core::Time;
 
-/// The right rate, in parts per thousand.
+/// The rate of a clock without drift, in parts per thousand.
 const RIGHT: u32 = 1_000;
 
-/// A clock. One that is right costs one comparison.
+/// A server's local clock. Reading an accurate clock costs a single comparison.
 #[derive(Clone, Debug, Default)]
 pub struct Clock(Option<Box<Skew>>);
 
-/// How a clock runs since it was last disturbed.
+/// A linear mapping from virtual to local time, valid since the last clock fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Skew {
     since: Time,
     showed: Time,
     rate_permille: u32,
-    /// The latest time that it ever showed: the server's own time waits for that.
+    /// The highest local time reached so far. After a backward jump, the server's monotonic time
+    /// stalls until the clock catches up with it.
     latest: Time,
 }
 
 impl Clock {
-    /// Whether it shows virtual time.
+    /// Returns whether local time equals virtual time.
     pub fn is_right(&self) -> bool {
         self.0.is_none()
     }
 
-    /// Its rate, in parts per thousand of the right one.
+    /// Returns the clock's rate in parts per thousand, where 1,000 means no drift.
     pub fn rate_permille(&self) -> u32 {
         self.0.as_ref().map_or(RIGHT, |skew| skew.rate_permille)
     }
 
-    /// What it shows at this moment.
+    /// Returns the local time at virtual time `now`.
     #[inline]
     pub fn shows(&self, now: Time) -> Time {
         match &self.0 {
@@ -40,7 +44,7 @@ impl Clock {
         }
     }
 
-    /// The first moment at which it shows this time, or a later one; `None` if it
+    /// Returns the earliest virtual time at which the clock reads at least `local`, or `None` if it
     /// never will.
     #[inline]
     pub fn when(&self, shown: Time) -> Option<Time> {
@@ -50,12 +54,12 @@ impl Clock {
         }
     }
 
-    /// From now on it runs at another rate.
+    /// Changes the clock's rate from `now` on.
     pub(crate) fn set_rate(&mut self, now: Time, rate_permille: u32) {
         self.disturb(now, self.shows(now), rate_permille);
     }
 
-    /// It jumps.
+    /// Moves the clock forward by `ahead_us` and back by `back_us`.
     pub(crate) fn jump(&mut self, now: Time, ahead_us: u64, back_us: u64) {
         let shows = self.shows(now).0.saturating_add(ahead_us);
         self.disturb(
@@ -65,7 +69,7 @@ impl Clock {
         );
     }
 
-    /// From now on it runs as it should, and from where it got already.
+    /// Restores the nominal rate, continuing from the highest local time reached so far.
     pub(crate) fn set_right(&mut self, now: Time) {
         let latest = self.0.as_ref().map_or(now, |skew| skew.latest);
         self.disturb(now, self.shows(now).max(latest), RIGHT);

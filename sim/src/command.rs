@@ -1,5 +1,12 @@
-//! What clients ask the replicated state machine for: to set a key, to set it
-//! if it has a certain value, or to read it through the log.
+//! Commands for the replicated key-value store: set, compare-and-set, and read through the log.
+//!
+//! ```
+//! use raftworks_sim::{ClientId, Command};
+//!
+//! let command = Command::new(ClientId(1), 1, "x", "5");
+//! assert_eq!(command.key(), "x");
+//! assert_eq!(command.to_string(), "x=5");
+//! ```
 
 use std::fmt;
 use std::sync::Arc;
@@ -8,10 +15,10 @@ use crate::client::ClientId;
 use crate::digest::Digest;
 use crate::store::hash_of_value;
 
-/// The longest key or value, in bytes.
+/// Maximum length of a key or value, in bytes.
 pub const MAX_TEXT_BYTES: usize = 64;
 
-/// One command. Cheap to clone.
+/// A client command for the key-value store. It is reference-counted, so clones are cheap.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Command(Arc<CommandData>);
 
@@ -26,50 +33,50 @@ struct CommandData {
     hash_of_value: u64,
 }
 
-/// What a command does to its key.
+/// The operation that a command performs on its key.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Change {
-    /// Gives it a value.
+    /// Sets the key unconditionally.
     Set {
-        /// The value.
+        /// New value.
         value: Arc<str>,
     },
-    /// Gives it a value if it has the expected one, or if it has none and
-    /// none is expected.
+    /// Sets the key only if its current value equals `expected`.
     CompareAndSet {
-        /// What it must have.
+        /// Required current value, or `None` if the key must be unset.
         expected: Option<Arc<str>>,
-        /// What it gets.
+        /// New value.
         value: Arc<str>,
     },
-    /// Nothing: the answer is what it has at this place of the log.
+    /// Reads the key as of this command's log index.
     Get,
 }
 
-/// What a command came to.
+/// The result of applying a command.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Outcome {
-    /// The key has the value now.
+    /// The value was written.
     Done,
-    /// A compare-and-set found another value than it expected.
+    /// A compare-and-set found an unexpected value and changed nothing.
     Unequal {
-        /// What it found.
+        /// Current value, or `None` if the key is unset.
         current: Option<Arc<str>>,
     },
-    /// What was read.
+    /// The key was read.
     Value {
-        /// The value, if the key has one.
+        /// Current value, or `None` if the key is unset.
         value: Option<Arc<str>>,
     },
-    /// A repetition of a command whose client has said that it needs no answer
-    /// to it any more.
+    /// The command is a duplicate whose cached result was discarded, because the client no longer
+    /// needs it.
     Forgotten,
 }
 
 impl Command {
-    /// Sets a key, as the `sequence`-th command of a client that has answers to
-    /// all before it; the first has number 1. Number 0 means that the command is
-    /// nobody's, and is never taken for a repetition.
+    /// Creates a command that sets `key`, for a client with no earlier commands pending.
+    ///
+    /// Sequence numbers start at 1. A command with sequence number 0 belongs to no session and is
+    /// never deduplicated.
     pub fn new(client: ClientId, sequence: u64, key: &str, value: &str) -> Command {
         let value = value.into();
         Command::with(
@@ -81,8 +88,10 @@ impl Command {
         )
     }
 
-    /// The `sequence`-th command of a client that has no answer to the command
-    /// with the number `unanswered`, but to all before that (dissertation 6.3).
+    /// Creates a command of any kind.
+    ///
+    /// `first_pending` is the lowest sequence number for which the client has not received a
+    /// response (dissertation 6.3).
     pub fn with(
         client: ClientId,
         sequence: u64,
@@ -122,23 +131,23 @@ impl Command {
         }))
     }
 
-    /// Who asked.
+    /// Returns the client that sent the command.
     pub fn client(&self) -> ClientId {
         self.0.client
     }
 
-    /// Which of the client's commands this is.
+    /// Returns the command's sequence number within its client's session.
     pub fn sequence(&self) -> u64 {
         self.0.sequence
     }
 
-    /// The first of the client's commands that it had no answer to when it
-    /// asked: answers to earlier ones need not be kept.
+    /// Returns the lowest sequence number for which the client was still awaiting a response.
+    /// Servers may discard the cached results of earlier commands.
     pub fn unanswered(&self) -> u64 {
         self.0.unanswered
     }
 
-    /// The key that it is about.
+    /// Returns the key that the command accesses.
     pub fn key(&self) -> &str {
         &self.0.key
     }
@@ -147,17 +156,18 @@ impl Command {
         &self.0.key
     }
 
-    /// What it does to the key.
+    /// Returns the operation to perform on the key.
     pub fn change(&self) -> &Change {
         &self.0.change
     }
 
-    /// A hash of everything in it.
+    /// Returns a hash of the entire command.
     pub(crate) fn hash(&self) -> u64 {
         self.0.hash
     }
 
-    /// What its key with the value that it writes is in the hash of a state machine.
+    /// Returns the contribution of the written key-value pair to the state machine's hash, or 0 for
+    /// a read.
     pub(crate) fn hash_of_value(&self) -> u64 {
         self.0.hash_of_value
     }
@@ -177,7 +187,7 @@ impl raftworks_core::Command for Command {
     }
 }
 
-/// As its few words.
+/// Serializes the command as its `Display` text.
 #[cfg(feature = "report")]
 impl serde::Serialize for Command {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -185,7 +195,7 @@ impl serde::Serialize for Command {
     }
 }
 
-/// In few words: `x=5`, `x: 4→5`, or `x?`.
+/// Formats the command compactly, as in `x=5`, `x: 4→5` or `x?`.
 impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let key = self.key();

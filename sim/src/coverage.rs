@@ -1,10 +1,20 @@
-//! What a run exercised: which messages and what became of them, which decisions,
-//! changes of role, actions and effects, and how often each property was looked
-//! at. That nothing was violated says little about a run in which little happened, and
-//! so do reads that nothing could have made stale: near misses are counted, too.
+//! Coverage counters for simulation runs.
 //!
-//! Counting is one addition for each thing that happens. What is counted has names of
-//! three words, which never change, so that the counts of many runs can be added.
+//! A run without violations proves little if little happened in it. These counters record message
+//! deliveries and losses, Raft decisions, role changes, actions, events, effects and property
+//! evaluations. They also count near misses: reads that reached a deposed leader and so could have
+//! been stale.
+//!
+//! Recording an occurrence costs one increment. Each counter has a stable three-part name, so that
+//! counts from many runs can be merged.
+//!
+//! ```
+//! use raftworks_sim::Coverage;
+//!
+//! let coverage = Coverage::default();
+//! assert_eq!(coverage.of("role", "candidate", "leader"), Some(0));
+//! assert_eq!(coverage.of("role", "candidate", "king"), None);
+//! ```
 
 use raftworks_core::{Note, ReadKind, Role};
 
@@ -13,7 +23,7 @@ use crate::event::{Effect, Event, EventKind, LossReason};
 use crate::flight::{MESSAGE_KINDS, MessageId};
 use crate::scenario::{ACTION_VERBS, kind_word, verb_place};
 
-/// What can become of a message. Sent is what leaves a sender; a copy leaves, too.
+/// Labels of the per-message counters. A duplicated message counts as sent once per copy.
 const FATES: [&str; 12] = [
     "sent",
     "delivered",
@@ -61,7 +71,7 @@ const EFFECTS: [&str; 10] = [
     "refused",
 ];
 
-/// What nearly went wrong: a read reached a leader whom another one had replaced already.
+/// Labels of the near-miss counters, for reads that reached an already deposed leader.
 const NEARLY_STALE: [&str; 2] = ["index", "lease"];
 
 const MESSAGES_FROM: usize = 0;
@@ -74,21 +84,23 @@ const PROPERTIES_FROM: usize = EFFECTS_FROM + EFFECTS.len();
 const NEARLY_STALE_FROM: usize = PROPERTIES_FROM + PROPERTIES.len();
 const ALL: usize = NEARLY_STALE_FROM + NEARLY_STALE.len();
 
-/// One thing that can happen in a run, and how often it did.
+/// One coverage counter and its value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Covered {
-    /// `message`, `decision`, `role`, `action`, `event`, `effect`, `property` or `danger`.
+    /// Category: `message`, `decision`, `role`, `action`, `event`, `effect`, `property` or
+    /// `danger`.
     pub group: &'static str,
-    /// Which one: a kind of message, a decision, a role, a verb, a property's number.
+    /// Item within the category, such as a message kind, decision, role, action verb or property
+    /// number.
     pub name: &'static str,
-    /// What became of it, why it was decided, or which role it became; empty where
-    /// there is nothing more to say.
+    /// Qualifier, such as a delivery outcome, the reason for a decision, or the new role. Empty if
+    /// there is none.
     pub how: &'static str,
-    /// How often.
+    /// Number of occurrences.
     pub count: u64,
 }
 
-/// How often each thing happened.
+/// Coverage counters for one or more runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Coverage {
     counts: [u64; ALL],
@@ -101,7 +113,7 @@ impl Default for Coverage {
 }
 
 impl Coverage {
-    /// An event is over.
+    /// Updates the counters for a completed event.
     pub(crate) fn count(&mut self, event: &Event) {
         for &message in &event.sent {
             self.message(message, 0);
@@ -144,32 +156,31 @@ impl Coverage {
         self.counts[MESSAGES_FROM + message.kind as usize * FATES.len() + fate] += 1;
     }
 
-    /// A server was in one role before an event and is in another one after it.
+    /// Counts a role change.
     pub(crate) fn role_changed(&mut self, from: Role, to: Role) {
         self.counts[ROLES_FROM + place_of_role(from) * ROLES.len() + place_of_role(to)] += 1;
     }
 
-    /// The checks looked at each property so often.
+    /// Sets the evaluation count of each property, in the order of `PROPERTIES`.
     pub(crate) fn looked_at(&mut self, evaluations: impl Iterator<Item = u64>) {
         for (count, times) in self.counts[PROPERTIES_FROM..].iter_mut().zip(evaluations) {
             *count = times;
         }
     }
 
-    /// A read of this kind would have been stale, had the leader believed in itself.
+    /// Counts a read that would have been stale if the deposed leader had served it locally.
     pub(crate) fn nearly_stale(&mut self, kind: ReadKind) {
         self.counts[NEARLY_STALE_FROM + usize::from(kind == ReadKind::Lease)] += 1;
     }
 
-    /// Adds what another run exercised.
+    /// Adds the counts from `other` to this one.
     pub fn merge(&mut self, other: &Coverage) {
         for (count, more) in self.counts.iter_mut().zip(&other.counts) {
             *count = count.saturating_add(*more);
         }
     }
 
-    /// Everything that can happen, those that never did included, always in the
-    /// same order.
+    /// Returns all counters in a fixed order, including those that are zero.
     pub fn items(&self) -> impl Iterator<Item = Covered> + '_ {
         self.counts.iter().enumerate().map(|(place, &count)| {
             let (group, name, how) = words_for(place);
@@ -182,7 +193,8 @@ impl Coverage {
         })
     }
 
-    /// What happened at least once, its three words in one, and how often.
+    /// Returns the name and value of each nonzero counter. The parts of the name are joined by
+    /// spaces.
     pub fn counts(&self) -> impl Iterator<Item = (String, u64)> + '_ {
         self.items().filter(|item| item.count > 0).map(|item| {
             let name = format!("{} {} {}", item.group, item.name, item.how);
@@ -190,7 +202,7 @@ impl Coverage {
         })
     }
 
-    /// How often this happened; `None` when there is no such thing.
+    /// Returns the value of a counter, or `None` if no counter has that name.
     pub fn of(&self, group: &str, name: &str, how: &str) -> Option<u64> {
         let mut items = self.items();
         let found = items.find(|item| (item.group, item.name, item.how) == (group, name, how));
@@ -198,13 +210,13 @@ impl Coverage {
     }
 }
 
-/// The words for a decision: its name, and why it was taken, which is empty where there
-/// is one reason only.
+/// Returns the name and reason of the decision that `note` describes. The reason is empty if there
+/// is only one.
 pub fn decision_words(note: &Note) -> (&'static str, &'static str) {
     DECISIONS[decision(note) as usize]
 }
 
-/// The words for all decisions.
+/// Returns the name and reason of every decision.
 pub fn all_decisions() -> &'static [(&'static str, &'static str)] {
     DECISIONS
 }
@@ -289,10 +301,10 @@ fn place_of_effect(effect: &Effect) -> usize {
     }
 }
 
-/// The decisions of servers, told apart by their reasons, from one table.
+/// Generates the `Decision` enum, its labels and the mapping from notes out of one table.
 macro_rules! decisions {
     ($($variant:ident: $pattern:pat => $name:literal, $why:literal;)*) => {
-        /// Which decision a note is about.
+        /// A Raft decision, distinguished by its reason.
         #[derive(Clone, Copy)]
         enum Decision {
             $($variant,)*

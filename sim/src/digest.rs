@@ -1,18 +1,19 @@
-//! The running hash of all events: two runs with equal digests were the same
-//! run. Integers only, nothing that depends on the width of `usize`, so it is
-//! equal on every platform.
+//! Running hash of all events in a run, used to confirm that two runs were identical.
+//!
+//! The hash uses only fixed-width integer arithmetic, so it is the same on every platform.
 
-/// Mixes a word into a hash: every bit of both reaches the high half, and the
-/// shift brings it back to the low one. No product is wider than 64 bits, since
-/// WebAssembly has none.
+/// Mixes `word` into `hash`.
+///
+/// The multiplication spreads every input bit into the high half, and the shift folds it back into
+/// the low half. There is no 128-bit product because WebAssembly has no instruction for one.
 #[inline]
 pub(crate) fn mix(hash: u64, word: u64) -> u64 {
     let product = (hash.rotate_left(29) ^ word).wrapping_mul(0x9E37_79B9_7F4A_7C15);
     product ^ (product >> 32)
 }
 
-/// Makes every bit of a hash depend on every other, for draws (the finalizer of
-/// `SplitMix64`).
+/// Applies the `SplitMix64` finalizer, so that every output bit depends on every input bit. Used
+/// for random number generation.
 #[inline]
 pub(crate) fn finish(mut hash: u64) -> u64 {
     hash = (hash ^ (hash >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
@@ -20,12 +21,12 @@ pub(crate) fn finish(mut hash: u64) -> u64 {
     hash ^ (hash >> 31)
 }
 
-/// A hash that words are added to.
+/// An incremental, non-cryptographic 64-bit hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Digest(u64);
 
 impl Digest {
-    /// The digest of nothing.
+    /// Returns the digest of the empty sequence.
     pub(crate) fn new() -> Digest {
         Digest(0x452F_9E1A_3C6B_07D5)
     }
@@ -54,20 +55,20 @@ impl Digest {
         }
     }
 
-    /// The digest of this and of what else happened.
+    /// Returns this digest extended with `words`.
     #[must_use]
     pub fn and(mut self, words: &[u64]) -> Digest {
         self.add_all(words);
         self
     }
 
-    /// The hash as a number.
+    /// Returns the hash as an integer.
     pub fn value(self) -> u64 {
         self.0
     }
 }
 
-/// Sixteen hexadecimal digits.
+/// Formats the digest as 16 hexadecimal digits.
 impl std::fmt::Display for Digest {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{:016x}", self.0)

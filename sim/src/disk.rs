@@ -1,7 +1,7 @@
-//! A server's disk: what survives a crash, and the writes under way.
+//! A simulated disk: a server's durable state and its queue of pending writes.
 //!
-//! Writes finish in the order in which they were issued, each after its own
-//! latency, and each takes effect as a whole.
+//! Each write has its own latency, but writes complete in the order in which they were issued. A
+//! write is atomic unless a fault tears it. A crash discards pending writes.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -17,31 +17,31 @@ use crate::command::Command;
 use crate::lognormal::KnownCurve;
 use crate::settings::{InitialLog, Span};
 
-/// A write that has not reached the disk.
+/// A write that has been issued but is not yet durable.
 #[derive(Clone, Debug)]
 pub struct PendingWrite {
-    /// Its name.
+    /// The ID that the server assigned to the write.
     pub id: WriteId,
-    /// The hard state that it brings.
+    /// The new hard state, if it changed.
     pub hard_state: Option<HardState>,
-    /// The part of the log that it changes.
+    /// The range of log entries to write, if any.
     pub log: Option<LogWrite>,
-    /// What it does to snapshots.
+    /// The snapshot or snapshot chunk to store, if any.
     pub snapshot: Option<Box<SnapshotWrite>>,
-    /// The entries up to here are forgotten.
+    /// The index up to which the log is compacted, inclusive.
     pub compact: Option<Index>,
-    /// When it will be done.
+    /// The virtual time at which the write completes.
     pub done_at: Time,
-    /// The entries that it brings.
+    /// The entries in the `log` range.
     pub(crate) entries: Vec<Entry<Command>>,
-    /// The server's term when it was issued.
+    /// The server's term when it issued the write.
     pub(crate) term: Term,
-    /// The event in which it was issued.
+    /// The index of the event that issued the write.
     pub(crate) asked_in: u64,
 }
 
 impl PendingWrite {
-    /// The snapshot that it makes the server's own instead of its log.
+    /// Returns the snapshot that this write installs, if it stores the final chunk of one.
     pub(crate) fn installed(&self) -> Option<&Arc<Snapshot>> {
         match self.snapshot.as_deref() {
             Some(SnapshotWrite::Part {
@@ -54,51 +54,54 @@ impl PendingWrite {
     }
 }
 
-/// A disk.
+/// A server's simulated disk.
 #[derive(Clone, Debug, Default)]
 pub struct Disk {
     hard_state: HardState,
     log: Chunked<Entry<Command>>,
-    /// The index before the first entry of `log`, and up to where its entries
-    /// are forgotten.
+    /// The index preceding the first entry of `log`. Entries up to `compacted` may still be in
+    /// `log`, but count as deleted.
     origin: Index,
     compacted: Index,
     snapshot: Option<Arc<Snapshot>>,
-    /// The snapshots that may still be needed, with their bytes.
+    /// The snapshots that may still be needed, with their serialized data.
     images: Vec<(Arc<Snapshot>, Arc<[u8]>)>,
-    /// A snapshot that is being received.
+    /// A partially received snapshot.
     partial: Option<(Arc<Snapshot>, Vec<u8>)>,
     pending: VecDeque<PendingWrite>,
-    /// The longest that a write takes, if there is a bound.
+    /// The upper bound on write latency, if any.
     pub(crate) most_us: Option<u64>,
-    /// How long a write takes, when that is not as usual.
+    /// The write latency, if it differs from the cluster's default.
     pub(crate) takes: Option<Span>,
-    /// The distribution of that, once it was needed.
+    /// The cached distribution of the write latency.
     pub(crate) curve: KnownCurve,
     state: DiskState,
-    /// A record fails its checksum: nobody may start from it.
+    /// Whether a record fails its checksum, which prevents the server from restarting.
     pub(crate) rotten: bool,
-    /// What is really on it, if it lies.
+    /// The contents that are really durable, if the disk acknowledges writes without persisting
+    /// them.
     honest: Option<Box<Disk>>,
 }
 
-/// Whether a disk writes.
+/// The health of a disk, which determines whether its writes complete.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum DiskState {
-    /// It does.
+    /// Writes complete normally.
     #[default]
     Well,
-    /// No write ends.
+    /// No write completes.
     Stuck,
-    /// A write that needs room waits, and all after it.
+    /// A write of log entries or snapshot data blocks, along with all writes behind it.
     Full,
-    /// The next write that would end fails.
+    /// The next write fails instead of completing.
     Failing,
 }
 
 impl Disk {
-    /// A disk with a log of these terms. Entries of the same term and index are
-    /// the same on every disk, as a leader would have made them.
+    /// Creates a disk whose log has the given terms.
+    ///
+    /// Entries with the same index and term are identical on every disk, as the Log Matching
+    /// property requires.
     pub(crate) fn with_log(initial: &InitialLog) -> Disk {
         let mut disk = Disk::default();
         for (&term, index) in initial.terms.iter().zip(1_u64..) {
@@ -114,39 +117,38 @@ impl Disk {
         disk
     }
 
-    /// The hard state as it would be after a crash now.
+    /// Returns the durable hard state.
     pub fn hard_state(&self) -> HardState {
         self.hard_state
     }
 
-    /// The log as it would be after a crash now.
+    /// Returns the durable log entries, excluding compacted ones.
     pub fn entries(&self) -> impl Iterator<Item = &Entry<Command>> {
         let compacted = self.compacted;
         self.log.iter().filter(move |entry| entry.index > compacted)
     }
 
-    /// The snapshot that a restart would begin with.
+    /// Returns the snapshot that a restart would load.
     pub fn snapshot(&self) -> Option<&Arc<Snapshot>> {
         self.snapshot.as_ref()
     }
 
-    /// The bytes of a snapshot, if they are here.
+    /// Returns the serialized data of `snapshot`, if it is on this disk.
     pub(crate) fn image(&self, snapshot: &Snapshot) -> Option<&Arc<[u8]>> {
         let mut images = self.images.iter();
         let found = images.find(|(other, _)| other.last == snapshot.last)?;
         Some(&found.1)
     }
 
-    /// Puts a snapshot on the disk; those that nobody needs any more go. The one
-    /// that a restart would begin with stays until another one has its place.
+    /// Stores a snapshot's data and deletes the data of snapshots that are no longer `needed`.
     pub(crate) fn keep_image(
         &mut self,
         snapshot: Arc<Snapshot>,
         image: Arc<[u8]>,
         needed: impl Fn(&Snapshot) -> bool,
     ) {
-        // Until the new one is the disk's own, a crash would bring the old one back.
-        // The same goes for those whose records are under way.
+        // Keep the current snapshot, because a crash would restore it until the new one is durable.
+        // Keep those in pending writes for the same reason.
         let under_way = self
             .pending
             .iter()
@@ -161,12 +163,12 @@ impl Disk {
         self.images.push((snapshot, image));
     }
 
-    /// The writes under way, in order.
+    /// Returns the pending writes, oldest first.
     pub fn pending(&self) -> impl Iterator<Item = &PendingWrite> {
         self.pending.iter()
     }
 
-    /// What a server that starts now finds.
+    /// Returns the durable state that a restarting server would load.
     pub(crate) fn saved(&self) -> Saved<Command> {
         Saved {
             hard_state: self.hard_state,
@@ -191,22 +193,22 @@ impl Disk {
         (!waits).then_some(first.done_at)
     }
 
-    /// Whether it writes.
+    /// Returns the disk's health.
     pub fn state(&self) -> DiskState {
         self.state
     }
 
-    /// How long a write takes, when that is not as usual.
+    /// Returns the write latency, if it differs from the cluster's default.
     pub fn takes(&self) -> Option<Span> {
         self.takes
     }
 
-    /// Whether it forgets in a crash what it says that it has written.
+    /// Returns whether the disk acknowledges writes without making them durable.
     pub fn lies(&self) -> bool {
         self.honest.is_some()
     }
 
-    /// Whether a record on it fails its checksum.
+    /// Returns whether a record on the disk fails its checksum.
     pub fn is_rotten(&self) -> bool {
         self.rotten
     }
@@ -215,14 +217,14 @@ impl Disk {
         self.state = state;
     }
 
-    /// From now on, what it says that it has written is gone after a crash.
+    /// Starts acknowledging writes without making them durable, so that a crash loses them.
     pub(crate) fn begin_to_lie(&mut self) {
         let mut honest = self.clone();
         honest.pending.clear();
         self.honest = Some(Box::new(honest));
     }
 
-    /// Nothing is wrong with it any more. What it lied about is on it now.
+    /// Clears all faults. Writes that were falsely acknowledged become durable.
     pub(crate) fn heal(&mut self) {
         self.state = DiskState::Well;
         self.takes = None;
@@ -230,8 +232,8 @@ impl Disk {
         self.honest = None;
     }
 
-    /// The entries from this one on are gone. What the snapshot covers is in that: a
-    /// log that would end before it is of no use any more.
+    /// Deletes the entries from `first` onwards. If the log would then end before the snapshot,
+    /// discards the whole log, since the snapshot supersedes it.
     pub(crate) fn lose_from(&mut self, first: Index) {
         let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
         if let Some(covered) = covered.filter(|&covered| first <= covered) {
@@ -241,15 +243,15 @@ impl Disk {
         self.log.truncate(kept as usize);
     }
 
-    /// There are no entries here. The next one follows on this one.
+    /// Discards the log. The next entry will have the index after `last`.
     fn drop_log(&mut self, last: Index) {
         self.log = Chunked::default();
         self.origin = last;
         self.compacted = last;
     }
 
-    /// Drops the writes under way, if they bring nothing but entries. Says from which
-    /// entry on, and which writes they were.
+    /// Discards the pending writes if they contain only log entries. Returns the index of the first
+    /// discarded entry and the IDs of the writes.
     pub(crate) fn drop_unwritten_entries(&mut self) -> Option<(Index, Vec<WriteId>)> {
         let first = self.pending.front()?.log?.first;
         let plain = |write: &PendingWrite| {
@@ -264,8 +266,8 @@ impl Disk {
         ))
     }
 
-    /// The last entry is damaged, and taken for the end of the log. Says which one that
-    /// was, if one is there that no snapshot covers.
+    /// Repairs corruption by truncating the last entry, as if the damaged record marked the end of
+    /// the log. Returns that entry's index, or `None` if there is no entry after the snapshot.
     pub(crate) fn cut_damage(&mut self) -> Option<Index> {
         let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
         let damaged = self.entries().last()?.index;
@@ -277,8 +279,8 @@ impl Disk {
         Some(damaged)
     }
 
-    /// The oldest write reached it in part: its hard state, and so many of its
-    /// entries. What is incomplete is not taken for a record.
+    /// Completes the oldest pending write partially, persisting only its hard state and its first
+    /// `entries` entries. Incomplete records are discarded.
     pub(crate) fn tear(&mut self, entries: usize, told: impl FnOnce(&PendingWrite)) {
         let Some(whole) = self.pending.front_mut() else {
             return;
@@ -296,7 +298,7 @@ impl Disk {
         self.finish(told);
     }
 
-    /// Queues a write; it cannot overtake those before it.
+    /// Queues a write, delaying it if necessary so that writes complete in order.
     pub(crate) fn begin(&mut self, mut write: PendingWrite) {
         if let Some(before) = self.pending.back() {
             write.done_at = write.done_at.max(before.done_at);
@@ -304,8 +306,8 @@ impl Disk {
         self.pending.push_back(write);
     }
 
-    /// The oldest write takes effect, and whoever has to know is told before; its
-    /// entries are on the disk then, and in the write no more.
+    /// Makes the oldest pending write durable and returns it, with its entries moved into the log.
+    /// Calls `on_write` before anything changes.
     pub(crate) fn finish(&mut self, told: impl FnOnce(&PendingWrite)) -> Option<PendingWrite> {
         let mut write = self.pending.pop_front()?;
         told(&write);
@@ -325,7 +327,7 @@ impl Disk {
             .map_or(self.compacted, |to| to.max(self.compacted));
         if let Some(log) = write.log {
             let end = self.origin.0 + self.log.len() as u64;
-            // Without all rules, a log may end before its snapshot. It begins anew after it.
+            // With rules disabled, the log may end before the snapshot. Restart it after the gap.
             if self.log.is_empty() || end < log.first.previous().0 {
                 self.log = Chunked::default();
                 self.origin = log.first.previous();
@@ -366,7 +368,7 @@ impl Disk {
         }
     }
 
-    /// What is under way is done soon, and what comes later never takes longer.
+    /// Caps the latency of pending and future writes at `max_latency_us`.
     pub(crate) fn hurry(&mut self, now: Time, most_us: u64) {
         self.most_us = Some(most_us);
         for write in &mut self.pending {
@@ -374,13 +376,13 @@ impl Disk {
         }
     }
 
-    /// Everything is gone.
+    /// Erases the disk.
     pub(crate) fn wipe(&mut self) {
         *self = Disk::default();
     }
 
-    /// A crash: what was not finished is gone.
-    /// Says whether what it had claimed to have is gone, too.
+    /// Simulates a crash by discarding pending writes. Returns whether the disk was lying, in which
+    /// case its falsely acknowledged writes are lost too.
     pub(crate) fn lose_pending(&mut self) -> bool {
         self.pending.clear();
         let honest = self.honest.take();
@@ -418,8 +420,8 @@ mod tests {
         })
     }
 
-    /// A crash between taking a snapshot and recording it starts from the one
-    /// before, which must still be there.
+    /// A crash between taking a snapshot and persisting it restarts from the previous snapshot,
+    /// whose data must still exist.
     #[test]
     fn the_snapshot_that_a_restart_begins_with_is_kept() {
         let mut disk = Disk::default();

@@ -1,15 +1,17 @@
-//! Randomness that is keyed and not streamed.
+//! Keyed (counter-based) random number generation.
 //!
-//! A draw is a pure function of the seed, of what it is for, of whom it
-//! concerns and of its count: the latency of the third AppendEntries from 2 to
-//! 5 in term 4 is the same whatever else happens. An action, an edit or a
-//! shrinking step therefore changes only what it causes.
+//! A conventional RNG is a stream, so one extra call shifts every later value. Here, each value is
+//! a pure function of the seed, a purpose and a key. For example, the latency of the third
+//! `AppendEntries` from server 2 to server 5 in term 4 does not depend on anything else in the run.
+//! A user action, a scenario edit or a shrinking step therefore changes only the events that it
+//! causes.
 
 use crate::digest::{finish, mix};
 use crate::lognormal::KnownCurve;
 use crate::settings::{Distribution, Span};
 
-/// What a draw is for. The numbers are part of every run: never reuse one.
+/// Domain separator for random values. The discriminants are inputs to the hash, so never change or
+/// reuse one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u64)]
 pub(crate) enum Purpose {
@@ -20,38 +22,39 @@ pub(crate) enum Purpose {
     DiskLatency = 5,
     ClientPause = 6,
     ClientChoice = 7,
-    /// How far a message is from its link's latency.
+    /// Extra random delay on top of a link's latency.
     Jitter = 30,
     Straggler = 31,
     StragglerLatency = 32,
     Corruption = 33,
-    /// Which message is one too many for its link.
+    /// Choice of the message to drop when a link exceeds its capacity.
     Victim = 34,
-    /// How much of a write is there after a crash.
+    /// Portion of a torn write that survives a crash.
     Torn = 35,
-    /// Who is healed for good at the end, and what is wrong with the rest.
+    /// Choice of the quorum to heal in the recovery phase, and of the other servers' faults.
     Core = 40,
-    /// What a swarm is made of.
+    /// Scenario generation by the fuzzer.
     Swarm = 41,
-    /// What other programs on the same servers choose.
+    /// Random choices of processes that are colocated with the servers.
     Beside = 42,
 }
 
-/// The seed of a run, from which everything random in it follows.
+/// A stateless RNG that derives every value from the run's seed and a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Draw(pub(crate) u64);
 
-/// Chances are parts per million.
+/// Denominator for probabilities, which are given in parts per million.
 pub(crate) const MILLION: u32 = 1_000_000;
 
 impl Draw {
-    /// 64 random bits for this purpose and key.
+    /// Returns 64 random bits for `purpose` and `key`.
     pub(crate) fn bits(self, purpose: Purpose, key: [u64; 4]) -> u64 {
         let start = mix(self.0 ^ 0x243F_6A88_85A3_08D3, purpose as u64);
         finish(key.iter().fold(start, |bits, &part| mix(bits, part)))
     }
 
-    /// A number from `low` to `high`, both included.
+    /// Returns a uniformly distributed number in `low..=high`. The range may span at most 2^32
+    /// values.
     pub(crate) fn between(self, purpose: Purpose, key: [u64; 4], low: u64, high: u64) -> u64 {
         debug_assert!(low <= high, "a range runs upwards");
         if low == high {
@@ -63,7 +66,7 @@ impl Draw {
         low + (((bits >> 32) * span) >> 32)
     }
 
-    /// A time from a span, with the curve that was needed last.
+    /// Samples a delay in microseconds. `cache` holds the most recent log-normal parameters.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn span(
         self,
@@ -78,7 +81,7 @@ impl Draw {
         }
     }
 
-    /// Whether something happens that has this chance.
+    /// Returns `true` with a probability of `per_million` parts per million.
     pub(crate) fn chance(self, purpose: Purpose, key: [u64; 4], per_million: u32) -> bool {
         if per_million == 0 {
             return false;
@@ -94,7 +97,7 @@ mod tests {
 
     #[test]
     fn draws_are_the_same_for_ever() {
-        // Shared links replay for years: these numbers must never change.
+        // Shared links must keep replaying the same run, so these values must never change.
         let draw = Draw(42);
         let bits = [
             draw.bits(Purpose::Latency, [1, 2, 3, 4]),

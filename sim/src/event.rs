@@ -1,4 +1,8 @@
-//! Events: the atomic steps of a run.
+//! Events, the atomic steps of a simulation.
+//!
+//! An [`Event`] records one trigger, such as a message delivery or an expired timer, and its
+//! immediate consequences: the servers' decisions, the messages sent, and the effects on clients
+//! and state machines.
 
 use std::fmt;
 
@@ -12,25 +16,25 @@ use crate::flight::{Fate, MessageId, Packet};
 /// One atomic step of a run.
 #[derive(Clone, Debug)]
 pub struct Event {
-    /// Counts the events of a run from 0.
+    /// The event's zero-based index in the run.
     pub number: u64,
-    /// When it happened, in virtual time.
+    /// The virtual time at which the event occurred.
     pub time: Time,
-    /// What happened.
+    /// The trigger of the event.
     pub kind: EventKind,
-    /// The event that this one follows from: the one in which the message left,
-    /// or in which the disk was asked to write.
+    /// The index of the event that sent the message or issued the disk write that this event
+    /// handles.
     pub cause: Option<u64>,
-    /// What servers decided in it, in order, and which server.
+    /// The decisions that servers made during the event, in order.
     pub notes: Vec<(ServerId, Note)>,
-    /// The messages that left in it.
+    /// The messages sent during the event.
     pub sent: Vec<MessageId>,
-    /// What clients and state machines did in it.
+    /// The effects on clients and state machines.
     pub effects: Vec<Effect>,
 }
 
 impl Event {
-    /// What stands where nothing has happened yet.
+    /// Returns the placeholder that is used before the first event.
     pub(crate) fn none() -> Event {
         Event {
             number: 0,
@@ -44,99 +48,98 @@ impl Event {
     }
 }
 
-/// What happened.
+/// The trigger of an event.
 #[derive(Clone, Debug)]
 pub enum EventKind {
-    /// A message arrived and was handled.
+    /// A message was delivered and handled.
     Delivered {
-        /// Which one.
+        /// The message's ID.
         message: MessageId,
-        /// What it carried; nothing where nobody wants to know
-        /// ([`World::leave_packets_out`](crate::World::leave_packets_out)).
+        /// The payload, or `None` after [`World::omit_packets`](crate::World::omit_packets).
         packet: Option<Packet>,
     },
-    /// A message did not arrive.
+    /// A message was lost, or rejected on arrival.
     Lost {
-        /// Which one.
+        /// The message's ID.
         message: MessageId,
-        /// What it carried.
+        /// The payload.
         packet: Packet,
-        /// Why.
+        /// The cause of the loss.
         reason: LossReason,
     },
-    /// A server's election timeout ran out, or its heartbeat was due.
+    /// A server's election or heartbeat timer fired.
     DeadlinePassed {
-        /// Which one.
+        /// The server whose timer fired.
         server: ServerId,
     },
-    /// A disk finished a write.
+    /// A disk write completed.
     Written {
-        /// Whose disk.
+        /// The server that issued the write.
         server: ServerId,
-        /// Which write.
+        /// The write's ID.
         write: WriteId,
     },
-    /// A write failed, and the server stopped: what it cannot write it must not
-    /// promise.
+    /// A disk write failed. The server stops, because it must not acknowledge state that it cannot
+    /// persist.
     WriteFailed {
-        /// Whose disk.
+        /// The server that issued the write.
         server: ServerId,
-        /// Which write.
+        /// The write's ID.
         write: WriteId,
     },
-    /// A state machine that takes its time was done with an entry or a snapshot.
+    /// A slow state machine finished applying an entry or loading a snapshot.
     Applied {
-        /// Whose.
+        /// The server that owns the state machine.
         server: ServerId,
     },
-    /// A client sent its next request, or lost its patience and asked again.
+    /// A client's timer fired, starting a new operation or timing out a pending one.
     ClientActed {
-        /// Which one.
+        /// The client whose timer fired.
         client: ClientId,
     },
-    /// The scenario went on to its next words.
+    /// The scenario advanced to its next caption.
     Narrated,
-    /// Somebody did something to the cluster.
+    /// An action was performed or skipped.
     Acted {
-        /// What.
+        /// The action.
         action: Action,
-        /// The servers that each of its selectors meant at that moment: those
-        /// it acts on, senders and receivers, or the groups of a partition.
+        /// The servers that each of the action's selectors resolved to: its targets, its senders
+        /// and receivers, or the groups of a partition.
         groups: Vec<Vec<ServerId>>,
-        /// Who.
+        /// The origin of the action.
         author: Author,
-        /// Why it changed nothing, if it did not.
+        /// The reason why the action was skipped, or `None` if it took effect.
         skipped: Option<Skipped>,
     },
 }
 
-/// Why a message did not arrive.
+/// The reason why a message was not delivered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LossReason {
-    /// The network lost it.
+    /// The network dropped the message at random.
     Lost,
-    /// The link is cut.
+    /// The link was cut.
     Cut,
-    /// Somebody dropped it.
+    /// An action dropped the message.
     Dropped,
-    /// The receiver is down.
+    /// The receiver was down.
     ReceiverDown,
-    /// The link carries too many messages, and this one had to go.
+    /// The link exceeded its capacity and evicted the message.
     LinkFull,
-    /// It arrived damaged, and its checksum showed that.
+    /// The message was corrupted in transit and failed its checksum.
     Corrupt,
-    /// It is not what anybody sealed who has the keys, or not for this receiver.
+    /// The message failed authentication or was meant for another receiver.
     Forged,
-    /// Its number was there before.
+    /// Replay protection rejected the message's sequence number.
     Repeated,
-    /// It was on its way for too long.
+    /// The message was in flight for too long to count as fresh.
     TooOld,
-    /// Its sender has sent more than the receiver takes from one server.
+    /// The sender exceeded the receiver's rate limit.
     TooMany,
 }
 
 impl LossReason {
-    /// One word for it.
+    /// Returns a short kebab-case name for the reason.
     pub fn word(self) -> &'static str {
         match self {
             LossReason::Lost => "lost",
@@ -164,14 +167,14 @@ impl From<Fate> for LossReason {
     }
 }
 
-/// Why a client gets no answer.
+/// The reason why a server refused a client's request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Denial {
-    /// The read cannot be answered.
+    /// The server cannot serve the read.
     Read(ReadRefusal),
-    /// The command is not taken.
+    /// The server rejected the proposed command.
     Write(ProposeRefusal),
-    /// The command would not get to the disk.
+    /// The command cannot be persisted because the disk is full.
     DiskFull,
 }
 
@@ -185,14 +188,14 @@ impl fmt::Display for Denial {
     }
 }
 
-/// What a client learned of its request.
+/// The kind of result that a client received.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reply {
-    /// It took effect.
+    /// The write succeeded.
     Done,
-    /// A compare-and-set found another value than it expected, and changed nothing.
+    /// A compare-and-set found an unexpected value and changed nothing.
     Unequal,
-    /// What a key holds.
+    /// A read returned the key's value.
     Value,
 }
 
@@ -200,7 +203,7 @@ impl From<&Answer> for Reply {
     fn from(answer: &Answer) -> Reply {
         match answer {
             Answer::Done { outcome, .. } => match outcome {
-                // A repetition of what was done long ago.
+                // `Forgotten` is the response to a duplicate of a command that completed long ago.
                 Outcome::Done | Outcome::Forgotten => Reply::Done,
                 Outcome::Unequal { .. } => Reply::Unequal,
                 Outcome::Value { .. } => Reply::Value,
@@ -210,99 +213,99 @@ impl From<&Answer> for Reply {
     }
 }
 
-/// What clients and state machines did.
+/// An effect of an event on a client or a state machine.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Effect {
-    /// A snapshot took the place of a state machine.
+    /// A state machine was restored from a snapshot.
     Restored {
-        /// Whose.
+        /// The server that owns the state machine.
         server: ServerId,
-        /// The last entry that it covers.
+        /// The index of the last entry in the snapshot.
         last: raftworks_core::Index,
     },
-    /// A server answered a read.
+    /// A server served a read.
     ReadAnswered {
-        /// The client.
+        /// The client that requested the read.
         client: ClientId,
-        /// The server.
+        /// The server that served it.
         by: ServerId,
-        /// What that had applied.
+        /// The server's last applied index at that time.
         applied: raftworks_core::Index,
     },
     /// A state machine applied entries.
     Applied {
-        /// Whose.
+        /// The server that owns the state machine.
         server: ServerId,
-        /// The first entry.
+        /// The index of the first applied entry.
         first: raftworks_core::Index,
-        /// The last entry.
+        /// The index of the last applied entry, inclusive.
         last: raftworks_core::Index,
     },
-    /// A server told a client to ask the leader.
+    /// A server redirected a client to the leader.
     Redirected {
-        /// The client.
+        /// The redirected client.
         client: ClientId,
-        /// The server that was asked.
+        /// The server that received the request.
         by: ServerId,
-        /// The leader that it named, if it knew one.
+        /// The leader hint, if the server knew a leader.
         leader: Option<ServerId>,
     },
-    /// A server has no answer for a client, which may ask again later.
+    /// A server refused a request. The client may retry later.
     Refused {
-        /// The client.
+        /// The client that sent the request.
         client: ClientId,
-        /// The server that was asked.
+        /// The server that refused it.
         by: ServerId,
-        /// Why.
+        /// The reason for the refusal.
         why: Denial,
     },
-    /// A client's command was applied and the client knows.
+    /// A client received the result of its operation.
     Completed {
         /// The client.
         client: ClientId,
-        /// Its command's number.
+        /// The operation's sequence number.
         sequence: u64,
-        /// What it learned.
+        /// The kind of result.
         reply: Reply,
     },
-    /// A client lost its patience and asks another server.
+    /// A client timed out and retried on another server.
     Retried {
         /// The client.
         client: ClientId,
-        /// Its command's number.
+        /// The operation's sequence number.
         sequence: u64,
-        /// Whom it asks now.
+        /// The server that the retry was sent to.
         to: ServerId,
     },
-    /// A client gave up: it will never know what became of its operation.
+    /// A client abandoned an operation, leaving its outcome unknown.
     Abandoned {
         /// The client.
         client: ClientId,
-        /// Its operation's number.
+        /// The operation's sequence number.
         sequence: u64,
     },
-    /// A client sent a request that it had sent already.
+    /// A client sent a duplicate of an earlier request.
     SentAgain {
         /// The client.
         client: ClientId,
-        /// Its operation's number.
+        /// The operation's sequence number.
         sequence: u64,
-        /// Whom it asks.
+        /// The server that the duplicate was sent to.
         to: ServerId,
     },
-    /// A client asked for the first time.
+    /// A client sent the first request of a new operation.
     Asked {
         /// The client.
         client: ClientId,
-        /// Its command's number.
+        /// The operation's sequence number.
         sequence: u64,
-        /// Whom it asks.
+        /// The server that the request was sent to.
         to: ServerId,
     },
 }
 
 impl Effect {
-    /// The client that it concerns.
+    /// Returns the client involved, if any.
     pub fn client(&self) -> Option<ClientId> {
         match self {
             Effect::Restored { .. } | Effect::Applied { .. } => None,

@@ -1,8 +1,9 @@
-//! Faults beyond those that every beginner knows: of links, servers, disks and
-//! clocks. Each has an undo of its own; what holds under which is in `docs/faults.md`.
+//! Advanced faults of links, servers, disks and clocks.
 //!
-//! This file says what they are. What they do is in `world/faults`, how they are
-//! written in `scenario/fault`.
+//! Basic faults, such as crashes and partitions, are actions in their own right. This module
+//! defines the rest, along with the operations that revert them. Raft stays safe under all of them
+//! except those reported by [`Fault::is_outside_fault_model`]. The book's chapter "Fault types"
+//! lists the guarantees for each.
 
 use raftworks_core::Index;
 
@@ -10,144 +11,146 @@ use crate::action::Selector;
 use crate::flight::MessageId;
 use crate::settings::Span;
 
-/// A fault, or the undoing of one.
+/// A fault to inject, or an operation that reverts one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Fault {
-    /// Everything on these links stops, one direction; what is sent waits, too.
+    /// Stalls the links from `from` to `to`, in that direction only. Both in-flight and newly sent
+    /// messages are held.
     Clog {
-        /// Senders.
+        /// The sending servers.
         from: Selector,
-        /// Receivers.
+        /// The receiving servers.
         to: Selector,
     },
-    /// Undo [`Fault::Clog`]: what waited goes on, all at once and in its order.
+    /// Undoes [`Fault::Clog`], releasing all held messages in the order in which they were sent.
     Unclog {
-        /// Senders.
+        /// The sending servers.
         from: Selector,
-        /// Receivers.
+        /// The receiving servers.
         to: Selector,
     },
-    /// Cut these links again and again, one direction. Undone like a cut.
+    /// Periodically cuts and restores the links from `from` to `to`, in that direction only.
+    /// Restoring the links stops the flapping.
     Flap {
-        /// Senders.
+        /// The sending servers.
         from: Selector,
-        /// Receivers.
+        /// The receiving servers.
         to: Selector,
-        /// How often and for how long.
+        /// The period and the fraction of it during which the links are up.
         rhythm: Rhythm,
     },
-    /// Cut and restore all links, so that they have this shape.
+    /// Cuts and restores the links between servers to form the given topology.
     Shape(Shape),
-    /// This message arrives so much later, in microseconds.
+    /// Delays an in-flight message by this many microseconds.
     Delay(MessageId, u64),
-    /// This message arrives now, whatever the link would have done with it.
+    /// Delivers an in-flight message immediately, even if the link would have lost it.
     Deliver(MessageId),
-    /// Stop these servers; some of what their disks have not finished writing is
-    /// there all the same.
+    /// Crashes servers, but lets some of their pending disk writes survive.
     Crash {
-        /// The servers.
+        /// The servers to crash.
         who: Selector,
-        /// What survives.
+        /// The pending writes that survive.
         keeps: Keeps,
     },
-    /// Handling anything takes these servers so long, in microseconds, and what comes
-    /// meanwhile waits in line. Zero undoes it.
+    /// Adds a processing delay to every input of the servers. Messages that arrive in the meantime
+    /// are queued.
     Slow {
-        /// The servers.
+        /// The servers to slow down.
         who: Selector,
-        /// How long.
+        /// The delay per input, in microseconds. Zero reverts the fault.
         us: u64,
     },
-    /// Take a copy of these servers' disks.
+    /// Backs up the servers' disks.
     Backup(Selector),
-    /// Crash these servers, and bring back the copies of their disks: outside the
-    /// contract.
+    /// Crashes the servers and restores their disks from backup. This is outside Raft's fault
+    /// model.
     RollBack(Selector),
-    /// Something happens to disks.
+    /// Injects or clears a disk fault.
     Disk {
-        /// Whose.
+        /// The affected servers.
         who: Selector,
-        /// What.
+        /// The fault to inject.
         fault: DiskFault,
     },
-    /// Something happens to clocks.
+    /// Injects or clears a clock fault.
     Clock {
-        /// Whose.
+        /// The affected servers.
         who: Selector,
-        /// What.
+        /// The fault to inject.
         fault: ClockFault,
     },
 }
 
-/// A link that comes and goes: it works at the beginning of each period.
+/// The duty cycle of a flapping link. The link is up at the start of each period.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Rhythm {
     /// The period, in microseconds.
     pub period_us: u64,
-    /// How much of it the link works, in parts per million.
+    /// The fraction of each period during which the link is up, in parts per million.
     pub up_ppm: u32,
 }
 
-/// Partitions in which not everybody is on one side.
+/// A partial partition, in which the servers do not form disjoint groups.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Shape {
-    /// Two halves that do not see each other, and this server, which sees both.
+    /// Two halves that cannot reach each other, and a bridge server that reaches both.
     Bridge(Selector),
-    /// Everybody sees a majority, and no two see the same one.
+    /// A ring in which each server reaches a different majority.
     Ring,
-    /// Everybody sees its neighbours only.
+    /// A line in which each server reaches only its immediate neighbors.
     Chain,
 }
 
-/// Which of the writes under way a crash leaves on the disk.
+/// The pending disk writes that survive a crash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Keeps {
-    /// So many of them, the oldest first; all of them if there are fewer.
+    /// The maximum number of writes that complete, oldest first.
     pub writes: u32,
-    /// Of the one after these, a part is there. A checksum finds that out, and the
-    /// incomplete record is not taken for one.
+    /// Whether the next write after those is torn. Its incomplete record fails the checksum and is
+    /// discarded.
     pub torn: bool,
 }
 
-/// What happens to a disk.
+/// A disk fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DiskFault {
-    /// Each write takes so long.
+    /// Writes have the given latency.
     Takes(Span),
-    /// No write ends.
+    /// No write completes.
     Stuck,
-    /// A write that needs room waits, and all after it; clients' commands are
-    /// refused.
+    /// A write of log entries or snapshot data blocks, along with all writes behind it. Client
+    /// commands are refused.
     Full,
-    /// The next write that would end fails, and the server stops.
+    /// The next write fails, which stops the server.
     Failing,
-    /// It says that it has written, and forgets that in a crash: outside the contract.
+    /// The disk acknowledges writes but loses them in a crash. This is outside Raft's fault model.
     Lying,
-    /// What is on it cannot be read: the server cannot start from it.
+    /// The disk is unreadable, so the server cannot restart from it.
     Rotten,
-    /// The server stops and drops its entries from this one on, as a server does
-    /// that takes a damaged entry for the end of its log: outside the contract.
+    /// The server crashes and loses its entries from this index onwards, as if it had mistaken a
+    /// corrupt entry for the end of its log. This is outside Raft's fault model.
     Loses(Index),
-    /// Nothing is wrong with it any more.
+    /// Clears all disk faults.
     Well,
 }
 
-/// What happens to a server's clock.
+/// A clock fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ClockFault {
-    /// It runs at this rate, in parts per thousand of the right one; 0 stops it.
+    /// Sets the clock's rate in parts per thousand: 1,000 is normal and 0 stops the clock.
     Rate(u32),
-    /// It jumps forward, in microseconds.
+    /// Moves the clock forward by this many microseconds.
     Ahead(u64),
-    /// It jumps back, in microseconds. The server's own time waits meanwhile.
+    /// Moves the clock back by this many microseconds. The server's monotonic time stalls until the
+    /// clock catches up.
     Back(u64),
-    /// It runs as it should from now on, and no later than it ever was: being ahead is
-    /// no harm.
+    /// Restores the normal rate, continuing from the highest time that the clock has reached. A
+    /// constant offset is harmless.
     Right,
 }
 
 impl Fault {
-    /// Whether safety is not promised under it.
+    /// Returns whether the fault breaks Raft's assumptions, so that safety is no longer guaranteed.
     pub fn is_outside_the_contract(&self) -> bool {
         matches!(
             self,

@@ -1,4 +1,4 @@
-//! Why a run was stopped: it would never have ended.
+//! Reasons for aborting a run that would otherwise never terminate.
 
 use std::fmt;
 
@@ -6,26 +6,26 @@ use raftworks_core::Time;
 
 use crate::flight::Address;
 
-/// The most events at one instant.
+/// The maximum number of events at one virtual time before the run is aborted.
 pub(crate) const MAX_EVENTS_AT_ONE_INSTANT: u32 = 10_000;
 
-/// Why a run was stopped.
+/// The reason why the simulator aborted a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Finding {
-    /// Time does not pass any more.
+    /// Events keep occurring without virtual time advancing.
     StandsStill {
-        /// The instant.
+        /// The virtual time at which the run is stuck.
         time: Time,
-        /// How many events happened in it.
+        /// The number of events at that time.
         events: u32,
     },
-    /// A link carries more and more messages.
+    /// The number of in-flight messages on a link grows without bound.
     LinkFlooded {
         /// The sender.
         from: Address,
         /// The receiver.
         to: Address,
-        /// How many messages are on their way.
+        /// The number of messages in flight on the link.
         messages: u32,
     },
 }

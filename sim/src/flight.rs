@@ -1,4 +1,4 @@
-//! Messages on their way.
+//! Messages in the simulated network: addresses, stable IDs, payloads and in-flight state.
 
 use raftworks_core::{Body, Message, ServerId, Term, Time};
 
@@ -7,7 +7,7 @@ use crate::client::{ClientId, Request, Response};
 use crate::command::Command;
 use crate::protection::Seal;
 
-/// An end of a link.
+/// A network endpoint.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Address {
     /// A server.
@@ -16,42 +16,42 @@ pub enum Address {
     Client(ClientId),
 }
 
-/// The kinds of messages, replies told from requests.
+/// The kind of a message. Requests and their replies are distinct kinds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum MessageKind {
-    /// A candidate asks for a vote.
+    /// A candidate's request for a vote.
     RequestVote,
-    /// The answer to that.
+    /// The reply to `RequestVote`.
     RequestVoteReply,
-    /// A leader replicates, or keeps its followers calm.
+    /// A leader's replication request or heartbeat.
     AppendEntries,
-    /// The answer to that.
+    /// The reply to `AppendEntries`.
     AppendEntriesReply,
-    /// A server asks whether it would get a vote.
+    /// A pre-candidate's request for a pre-vote.
     RequestPreVote,
-    /// The answer to that.
+    /// The reply to `RequestPreVote`.
     RequestPreVoteReply,
-    /// A leader sends a part of a snapshot.
+    /// A snapshot chunk sent by the leader.
     InstallSnapshot,
-    /// The answer to that.
+    /// The reply to `InstallSnapshot`.
     InstallSnapshotReply,
-    /// A leader asks a follower to start an election.
+    /// A leader's request that a follower start an election immediately.
     TimeoutNow,
-    /// A follower asks what a read has to see.
+    /// A follower's request for the index at which it can serve a linearizable read.
     ReadIndex,
-    /// The answer to that.
+    /// The reply to `ReadIndex`.
     ReadIndexReply,
-    /// A client asks.
+    /// A client's request.
     Request,
-    /// A server answers a client.
+    /// A server's response to a client.
     Response,
-    /// A server wants to agree on a key with another one.
+    /// The first message of a key exchange between two servers.
     KeyRequest,
-    /// The answer to that.
+    /// The reply to `KeyRequest`.
     KeyReply,
 }
 
-/// All kinds, in order.
+/// All message kinds, in declaration order.
 pub const MESSAGE_KINDS: [MessageKind; 15] = [
     MessageKind::RequestVote,
     MessageKind::RequestVoteReply,
@@ -71,7 +71,7 @@ pub const MESSAGE_KINDS: [MessageKind; 15] = [
 ];
 
 impl MessageKind {
-    /// Whether it answers another message.
+    /// Returns whether this kind is a reply to another message.
     pub fn is_reply(self) -> bool {
         matches!(
             self,
@@ -86,24 +86,27 @@ impl MessageKind {
     }
 }
 
-/// Names a message by what it is: the third AppendEntries from 2 to 5 in term
-/// 4. The name survives changes elsewhere in the run.
+/// A stable message identifier, such as "the third `AppendEntries` from server 2 to server 5 in
+/// term 4".
+///
+/// Unlike a global counter, it is unaffected by unrelated changes elsewhere in the run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct MessageId {
     /// The sender.
     pub from: Address,
     /// The receiver.
     pub to: Address,
-    /// What it is.
+    /// The message kind.
     pub kind: MessageKind,
-    /// The sender's term; 0 between clients and servers.
+    /// The sender's term, or 0 for client and key exchange messages.
     pub term: Term,
-    /// Counts such messages from 1; a copy has a number of its own.
+    /// The sequence number among messages of this kind on this link, starting at 1. A duplicate
+    /// gets its own number.
     pub number: u32,
 }
 
 impl MessageId {
-    /// Its sender and its receiver, if both are servers.
+    /// Returns the sender and the receiver, if both are servers.
     pub fn servers(self) -> Option<(ServerId, ServerId)> {
         match (self.from, self.to) {
             (Address::Server(from), Address::Server(to)) => Some((from, to)),
@@ -112,24 +115,24 @@ impl MessageId {
     }
 }
 
-/// What a message carries.
+/// The payload of a network message.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Packet {
-    /// Between servers.
+    /// A Raft message between servers.
     Raft(Message<Command>),
-    /// From a client.
+    /// A request from a client.
     Request(Request),
-    /// To a client.
+    /// A response to a client.
     Response(Response),
-    /// Between servers, before all else: what a key is made of.
+    /// A key exchange message. Servers exchange keys before any encrypted traffic.
     Key {
-        /// Whether it answers another one.
+        /// Whether this is the reply rather than the request.
         is_reply: bool,
     },
 }
 
 impl Packet {
-    /// What kind of message this is.
+    /// Returns the message kind.
     pub fn kind(&self) -> MessageKind {
         match self {
             Packet::Raft(message) => match message.body {
@@ -154,7 +157,7 @@ impl Packet {
         }
     }
 
-    /// How many bytes it has, about.
+    /// Returns the approximate size on the wire, in bytes.
     pub fn size_bytes(&self) -> u64 {
         const FRAME_BYTES: u64 = 40;
         let carried = match self {
@@ -176,7 +179,7 @@ impl Packet {
         FRAME_BYTES + carried
     }
 
-    /// The sender's term; 0 between clients and servers.
+    /// Returns the sender's term, or 0 for client and key exchange messages.
     pub fn term(&self) -> Term {
         match self {
             Packet::Raft(message) => message.term,
@@ -185,64 +188,63 @@ impl Packet {
     }
 }
 
-/// What becomes of a message.
+/// The scheduled outcome of an in-flight message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fate {
-    /// It arrives.
+    /// The message reaches its receiver.
     Arrives,
-    /// The network loses it on the way.
+    /// The network drops the message at random.
     Lost,
-    /// It dies where the link is cut.
+    /// The message is dropped because the link is cut.
     Cut,
-    /// It arrives damaged, and is thrown away there.
+    /// The message arrives corrupted and is discarded.
     Corrupt,
-    /// The link carries too many messages, and this one has to go.
+    /// The message is evicted because the link is over capacity.
     Crowded,
 }
 
-/// A message on its way.
+/// A message that has been sent but not yet delivered or lost.
 #[derive(Clone, Debug)]
 pub struct Flight {
-    /// Its name.
+    /// The message's ID.
     pub id: MessageId,
-    /// What it carries.
+    /// The payload.
     pub packet: Packet,
-    /// The event in which it left.
+    /// The index of the event that sent the message.
     pub sent_in: u64,
-    /// When it left.
+    /// The time at which the message was sent.
     pub sent_at: Time,
-    /// When it would arrive if nothing happened to it. While it is held, this
-    /// is when it would have arrived.
+    /// The nominal arrival time, ignoring loss. It is not updated while the message is held.
     pub arrives_at: Time,
-    /// When its fate is met: on arrival, or halfway when it is lost or cut.
+    /// The time at which the outcome takes effect: on arrival, or halfway for a message that is
+    /// lost or on a cut link.
     pub ends_at: Time,
-    /// What becomes of it.
+    /// The scheduled outcome.
     pub fate: Fate,
-    /// Since when it is held, if it is.
+    /// The time since which the message has been held, if it is being held.
     pub held_at: Option<Time>,
-    /// Whether a clogged link holds it.
+    /// Whether the message is held because its link is clogged.
     pub clogged: bool,
-    /// Whether it has waited for a slow server already.
+    /// Whether the message has already been queued at a slow receiver.
     pub(crate) waited: bool,
-    /// The number of the message that this is a copy of.
+    /// The sequence number of the original, if this message is a duplicate.
     pub copy_of: Option<u32>,
-    /// What protects it, if anything does.
+    /// The authentication data, if the message is protected.
     pub seal: Option<Box<Seal>>,
-    /// How an attacker made it, if one did.
+    /// The attack that produced or modified the message, if any.
     pub trick: Option<Trick>,
-    /// Tells the entry of the event queue that is about this flight from those
-    /// that were.
+    /// The ticket of this message's current heap entry, which distinguishes it from stale entries.
     pub(crate) ticket: u64,
 }
 
 impl Flight {
-    /// The message that this is a copy of.
+    /// Returns the ID of the original, if this message is a duplicate.
     pub fn original(&self) -> Option<MessageId> {
         let number = self.copy_of?;
         Some(MessageId { number, ..self.id })
     }
 
-    /// How far it is from sender to receiver at this time, from 0 to 1000.
+    /// Returns the fraction of the link traversed at `now`, from 0 to 1,000.
     pub fn progress_permille(&self, now: Time) -> u64 {
         let now = self.held_at.unwrap_or(now).0;
         let whole = self.arrives_at.0.saturating_sub(self.sent_at.0).max(1);

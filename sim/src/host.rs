@@ -1,5 +1,4 @@
-//! The machine that a server runs on: its core, its disk, its state machine,
-//! and whether it is up.
+//! A simulated machine: a Raft server together with its disk, clock and state machine.
 
 use std::collections::BTreeMap;
 
@@ -19,17 +18,17 @@ use crate::node::{NodeInput, NodeReply, SimNode};
 use crate::settings::{ClusterSettings, Pace};
 use crate::store::Store;
 
-/// A client that waits for an entry to be applied.
+/// A client command that is waiting for its log entry to be applied.
 #[derive(Clone, Debug)]
 pub(crate) struct Waiting {
     pub(crate) term: Term,
     pub(crate) client: ClientId,
     pub(crate) sequence: u64,
-    /// What the entry came to, once it is applied.
+    /// The command's result, once the entry has been applied.
     pub(crate) outcome: Option<Outcome>,
 }
 
-/// A client that waits for a read.
+/// A client read that the server has accepted but not yet served.
 #[derive(Clone, Debug)]
 pub(crate) struct Reading {
     pub(crate) read: ReadId,
@@ -38,7 +37,7 @@ pub(crate) struct Reading {
     pub(crate) key: Arc<str>,
 }
 
-/// One machine.
+/// A simulated machine that runs one Raft server.
 #[derive(Clone, Debug)]
 pub struct Host {
     pub(crate) id: ServerId,
@@ -50,23 +49,24 @@ pub struct Host {
     pub(crate) store: Store,
     pub(crate) waiting: BTreeMap<Index, Waiting>,
     pub(crate) reading: Vec<Reading>,
-    /// Flights that arrived while the server was paused, in order.
+    /// The queue slots of messages that arrived while the server was paused, in arrival order.
     pub(crate) backlog: Vec<u32>,
     pub(crate) clock: Clock,
-    /// How long it takes to handle anything, and until when it is busy.
+    /// The processing delay per input. `busy_until` is the time at which all queued messages will
+    /// have been handled.
     pub(crate) slow_us: u64,
     pub(crate) busy_until: Time,
-    /// How long its state machine takes, when it is done with what it works on, and up to
-    /// which entry that is.
+    /// The state machine's latency. `applying` holds the completion time and last index of the work
+    /// in progress.
     pub(crate) pace: Pace,
     pub(crate) applying: Option<(Time, Index)>,
     pub(crate) backup: Option<Box<Disk>>,
-    /// What its server knew to be committed when it went down.
+    /// The server's commit index when it last crashed.
     pub(crate) knew_committed: Index,
 }
 
 impl Host {
-    /// A machine that runs well.
+    /// Creates a running host without faults.
     pub(crate) fn new(id: ServerId, node: SimNode, disk: Disk) -> Host {
         Host {
             id,
@@ -89,22 +89,22 @@ impl Host {
         }
     }
 
-    /// Its server's id.
+    /// Returns the server's ID.
     pub fn id(&self) -> ServerId {
         self.id
     }
 
-    /// Whether it runs. One that is down keeps what its disk holds.
+    /// Returns whether the host is up. A crashed host retains only the contents of its disk.
     pub fn is_up(&self) -> bool {
         self.up
     }
 
-    /// Whether it is stalled.
+    /// Returns whether the host is paused.
     pub fn is_paused(&self) -> bool {
         self.paused
     }
 
-    /// How often it has been started.
+    /// Returns the number of times that the host has restarted.
     pub fn incarnation(&self) -> u32 {
         self.incarnation
     }
@@ -121,7 +121,8 @@ impl Host {
         self.node.step(self.clock.shows(now), input)
     }
 
-    /// What is committed of its log, as far as its server knows, or knew when it went down.
+    /// Returns the server's commit index or, if the host is down, its commit index at the time of
+    /// the crash.
     pub fn committed(&self) -> Index {
         if self.up {
             self.node.commit_index()
@@ -130,22 +131,22 @@ impl Host {
         }
     }
 
-    /// The state machine.
+    /// Returns the state machine.
     pub fn store(&self) -> &Store {
         &self.store
     }
 
-    /// The disk.
+    /// Returns the disk.
     pub fn disk(&self) -> &Disk {
         &self.disk
     }
 
-    /// Whether it is up and leads its term.
+    /// Returns whether the host is up and its server considers itself leader.
     pub fn leads(&self) -> bool {
         self.up && self.node.role() == Role::Leader
     }
 
-    /// What anybody may ask its server, for the checks.
+    /// Returns the server's observable state, for the property checker.
     pub(crate) fn seen(&self) -> Seen {
         let server = &self.node;
         Seen {
@@ -159,7 +160,7 @@ impl Host {
         }
     }
 
-    /// What its server, as leader, believes of its followers.
+    /// Returns the leader's replication progress for each follower.
     pub(crate) fn followed(&self) -> impl Iterator<Item = Followed> + '_ {
         self.node.followers().map(|progress| Followed {
             id: progress.id,
@@ -169,31 +170,30 @@ impl Host {
         })
     }
 
-    /// Its clock.
+    /// Returns the local clock.
     pub fn clock(&self) -> &Clock {
         &self.clock
     }
 
-    /// How long it takes to handle anything, in microseconds; 0 as usual.
+    /// Returns the processing delay per input in microseconds, which is normally 0.
     pub fn slow_us(&self) -> u64 {
         self.slow_us
     }
 
-    /// Whether there is a copy of its disk.
+    /// Returns whether a backup of the disk exists.
     pub fn has_backup(&self) -> bool {
         self.backup.is_some()
     }
 
-    /// When, in virtual time, its server's deadline is, if its clock goes on as it
-    /// does.
+    /// Returns the server's next deadline in virtual time, assuming that its clock keeps its
+    /// current rate.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn deadline(&self) -> Option<Time> {
         let at = self.node.deadline()?;
         Some(self.clock.when(at)?.after_us(self.slow_us))
     }
 
-    /// How long its state machine takes from now on. What it works on is done when it was
-    /// to be.
+    /// Sets the state machine's latency. Work in progress keeps its completion time.
     pub(crate) fn set_pace(&mut self, now: Time, pace: Pace) {
         self.pace = pace;
         if self.applying.is_none() {
@@ -201,15 +201,15 @@ impl Host {
         }
     }
 
-    /// The state machine gets entries up to here: more, if it takes no time.
+    /// Lets the server apply entries up to `last`, or without limit if applying takes no time.
     pub(crate) fn apply_up_to(&mut self, now: Time, last: Index) {
         let quick = self.pace == Pace::default();
         let limit = if quick { Index(u64::MAX) } else { last };
         self.step(now, NodeInput::ApplyUpTo(limit));
     }
 
-    /// The state machine begins with what comes next, if it is free. Says whether it gets
-    /// that at once.
+    /// Starts on the next entry or snapshot if the state machine is idle. Returns whether that work
+    /// takes no time, in which case the server must be polled again.
     pub(crate) fn begin_to_apply(&mut self, now: Time) -> bool {
         if self.pace == Pace::default() || self.applying.is_some() {
             return false;
@@ -228,8 +228,8 @@ impl Host {
         false
     }
 
-    /// When something of its own is due: a finished write, or a deadline, which may be the
-    /// state machine's.
+    /// Returns the host's next timer: a disk write completion, or a deadline of the server or its
+    /// state machine.
     pub(crate) fn next_due(&self) -> Option<(Time, Due)> {
         if !self.up || self.paused {
             return None;
@@ -248,7 +248,7 @@ impl Host {
     }
 }
 
-/// What is due on a host; the order is that in which they happen at one instant.
+/// The kind of a host's timer. Simultaneous timers fire in declaration order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Due {
     Write,
@@ -270,7 +270,8 @@ pub(crate) fn start_node(
     SimNode::start(config, configuration, disk.saved(), seed, now)
 }
 
-/// What a server knows of the cluster when it is new.
+/// Returns the configuration that a server starts with. It has no members if the server joins
+/// later.
 pub(crate) fn configuration_of(settings: &ClusterSettings, id: ServerId) -> Configuration {
     let members = members_of(settings);
     if members.contains(id) {
@@ -280,7 +281,7 @@ pub(crate) fn configuration_of(settings: &ClusterSettings, id: ServerId) -> Conf
     }
 }
 
-/// Who takes part at the start.
+/// Returns the cluster's initial members.
 pub(crate) fn members_of(settings: &ClusterSettings) -> Members {
     let everybody = || Members::new((1..=settings.servers).map(ServerId).collect());
     let members = match &settings.members {

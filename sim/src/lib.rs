@@ -1,16 +1,14 @@
-//! A deterministic simulator of a whole Raft cluster.
+//! A deterministic simulator for Raft clusters.
 //!
-//! A [`World`] is a cluster as one value: servers that run
-//! `raftworks-core` as it is, their disks, the links between them, clients, and
-//! what is about to happen. It takes one atomic step at a time, which it
-//! describes as an [`Event`]. A [`Run`] is a scenario, a
-//! seed and a list of actions; these determine every event, on every machine,
-//! for ever.
+//! A [`World`] holds the entire state of a cluster in one cloneable value: servers running the
+//! unmodified `raftworks-core`, their disks, the network, the clients and all pending timers. It
+//! advances in atomic steps, each described by an [`Event`]. A [`Run`] consists of a scenario, a
+//! seed and a list of actions, which together determine every event on every platform.
 //!
-//! This crate owns clusters, faults, clients, runs, properties and scenarios.
-//! It leaves pixels, files and threads to those who use it, and the algorithm to
-//! the core. Time is virtual, in whole microseconds; nothing here reads a clock,
-//! draws entropy, or depends on the order of a hash map.
+//! This crate provides fault injection, client workloads, property checking and the scenario
+//! language. Rendering, file I/O and threading are left to the caller. Time is virtual and measured
+//! in whole microseconds. The simulator never reads the system clock, uses OS randomness or depends
+//! on hash map iteration order.
 //!
 //! ```
 //! use std::sync::Arc;

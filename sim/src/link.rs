@@ -1,5 +1,7 @@
-//! One direction of a link between two ends: how it treats messages, what is wrong
-//! with it, and the numbers of its messages.
+//! Directed network links, with their latency, loss, bandwidth and faults.
+//!
+//! Each pair of endpoints has one [`Link`] per direction. The link numbers outgoing messages and
+//! decides the latency and outcome of each one when it is sent.
 
 use raftworks_core::{Term, Time};
 
@@ -9,45 +11,46 @@ use crate::flight::{Fate, MESSAGE_KINDS, MessageKind};
 use crate::lognormal::KnownCurve;
 use crate::settings::{Distribution, Span};
 
-/// The most messages that one direction carries where a fault keeps them waiting: of
-/// one too many a random one is lost.
+/// The default maximum number of in-flight messages on a link that is faulty or leads to a paused
+/// server. Beyond it, a random message is evicted.
 pub(crate) const CAPACITY: u32 = 1_000;
 
-/// A run in which one direction carries more than this, and no fault keeps them
-/// waiting, repeats itself without end, and is stopped with a finding. It is more than
-/// the answers, sent twice where links repeat, to all that waited for a server while it
-/// was paused: those leave in one instant.
+/// The number of in-flight messages on a healthy link beyond which the run is aborted as a message
+/// storm.
+///
+/// It must exceed the largest legitimate burst: a resumed server answers its whole backlog at one
+/// instant, and the link may duplicate every reply.
 pub(crate) const STORM: u32 = 4 * CAPACITY;
 
 const SECOND_US: u64 = 1_000_000;
 
-/// How one direction of a link treats messages.
+/// The network characteristics of a directed link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LinkSettings {
-    /// How long a message travels; a range reorders.
+    /// The one-way latency. Variable latency reorders messages.
     pub latency: Span,
-    /// How many messages get lost, in parts per million.
+    /// The probability that a message is lost, in parts per million.
     pub loss_ppm: u32,
-    /// How many messages arrive twice, in parts per million.
+    /// The probability that a message is duplicated, in parts per million.
     pub duplicate_ppm: u32,
-    /// How many messages arrive damaged, in parts per million. A checksum finds
-    /// that out, and the receiver throws them away.
+    /// The probability that a message is corrupted, in parts per million. The receiver detects
+    /// corruption by checksum and discards the message.
     pub corrupt_ppm: u32,
-    /// By how much a message is earlier or later than its latency says, at most.
+    /// The maximum random deviation from the latency in either direction, in microseconds.
     pub jitter_us: u64,
-    /// How many messages take much longer, in parts per million.
+    /// The probability that a message is a straggler with extra latency, in parts per million.
     pub straggler_ppm: u32,
-    /// How much longer those take.
+    /// The extra latency of a straggler.
     pub straggler: Span,
-    /// How many bytes leave per second; those behind wait. 0 is without end.
+    /// The bandwidth in bytes per second, or 0 for unlimited. Excess messages queue at the sender.
     pub bandwidth: u64,
-    /// How many messages are on their way at most; of one too many, a random one
-    /// is lost. 0 is without end.
+    /// The maximum number of in-flight messages, or 0 for no explicit limit. Beyond it, a random
+    /// message is evicted.
     pub capacity: u32,
 }
 
 impl Default for LinkSettings {
-    /// A round trip of about 20 ms, and nothing wrong.
+    /// Returns a reliable link with a round-trip time of about 20 ms.
     fn default() -> Self {
         LinkSettings {
             latency: Span::between(8_000, 12_000),
@@ -63,24 +66,24 @@ impl Default for LinkSettings {
     }
 }
 
-/// A change of some of a link's settings.
+/// A partial update of [`LinkSettings`]. Fields that are `None` stay unchanged.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct LinkChange {
     /// The new latency.
     pub latency: Option<Span>,
-    /// The new loss.
+    /// The new loss probability, in parts per million.
     pub loss_ppm: Option<u32>,
-    /// The new duplication.
+    /// The new duplication probability, in parts per million.
     pub duplicate_ppm: Option<u32>,
-    /// The new corruption.
+    /// The new corruption probability, in parts per million.
     pub corrupt_ppm: Option<u32>,
-    /// The new jitter.
+    /// The new jitter, in microseconds.
     pub jitter_us: Option<u64>,
-    /// How many messages straggle now, and for how long.
+    /// The new straggler probability, in parts per million, and extra latency.
     pub stragglers: Option<(u32, Span)>,
-    /// The new bandwidth.
+    /// The new bandwidth, in bytes per second.
     pub bandwidth: Option<u64>,
-    /// The new capacity.
+    /// The new capacity, in messages.
     pub capacity: Option<u32>,
 }
 
@@ -98,7 +101,8 @@ impl LinkSettings {
         self.capacity = change.capacity.unwrap_or(self.capacity);
     }
 
-    /// Clients have a good connection: what they suffer from is the cluster.
+    /// Returns the settings for client links: equal latency but no faults, so that any failure a
+    /// client sees is caused by the cluster.
     pub(crate) fn of_clients(self) -> LinkSettings {
         LinkSettings {
             latency: self.latency,
@@ -116,30 +120,30 @@ impl LinkSettings {
     }
 }
 
-/// One direction of a link.
+/// One direction of the connection between two endpoints.
 #[derive(Clone, Debug)]
 pub struct Link {
-    /// How it treats messages.
+    /// The link's network characteristics.
     pub settings: LinkSettings,
-    /// Whether it is cut: then messages die halfway.
+    /// Whether the link is cut. Messages sent on a cut link are dropped halfway.
     pub cut: bool,
-    /// Whether it is clogged: then nothing moves.
+    /// Whether the link is clogged. A clogged link holds all of its messages.
     pub clogged: bool,
-    /// Whether it is cut again and again, and since when.
+    /// The duty cycle and its start time, if the link is flapping.
     pub flaps: Option<(Rhythm, Time)>,
-    /// Nothing is special about it, so that few questions decide what becomes of a
-    /// message.
+    /// Whether the link has uniform latency and no faults other than loss, duplication or a cut, so
+    /// that sending can take the fast path.
     pub(crate) plain: bool,
-    /// The distribution of its latency, once it was needed.
+    /// The cached distribution of the latency.
     curve: KnownCurve,
-    /// When the last message that left has left.
+    /// The time at which the last queued message finishes transmitting.
     free_at: Time,
     pub(crate) in_flight: u32,
     term: Term,
     numbers: [u32; MESSAGE_KINDS.len()],
 }
 
-/// What becomes of one message.
+/// The latency and outcome chosen for one message.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Travel {
     pub(crate) takes_us: u64,
@@ -162,28 +166,30 @@ impl Link {
         }
     }
 
-    /// When all that was sent has left: where few bytes leave per second, others wait until then.
+    /// Returns the time at which a bandwidth-limited link finishes transmitting its queued
+    /// messages.
     pub fn free_at(&self) -> Time {
         self.free_at
     }
 
-    /// Whether messages that leave now die halfway.
+    /// Returns whether a message sent at `now` would be dropped because the link is cut or
+    /// flapping.
     pub fn is_cut(&self, now: Time) -> bool {
         self.cut || self.flaps.is_some_and(|flaps| is_down(flaps, now))
     }
 
-    /// Something about it has changed.
+    /// Recomputes `fast_path`. Must be called after changing the link's settings or faults.
     pub(crate) fn look_again(&mut self) {
         self.plain = !self.clogged && self.flaps.is_none() && self.settings.is_plain();
     }
 
-    /// It works again. Says whether it did not.
+    /// Clears any cut or flapping. Returns whether the link changed.
     pub(crate) fn restore(&mut self) -> bool {
         let was_cut = std::mem::take(&mut self.cut);
         self.flaps.take().is_some() || was_cut
     }
 
-    /// What becomes of a message that leaves now.
+    /// Samples the latency and outcome of a message sent at `now`.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn travel(&mut self, draw: Draw, key: [u64; 4], now: Time, bytes: u64) -> Travel {
         if !self.plain {
@@ -205,7 +211,7 @@ impl Link {
         let settings = self.settings;
         let mut takes_us = draw.span(Purpose::Latency, key, settings.latency, &mut self.curve);
         if settings.jitter_us > 0 {
-            // A span that is longer than can be drawn at once is drawn in steps of two.
+            // The RNG's range is limited to 32 bits, so sample larger jitter in steps of 2 µs.
             let step = 1 + u64::from(settings.jitter_us > u64::from(u32::MAX / 2));
             let most = 2 * settings.jitter_us / step;
             let shift_us = step * draw.between(Purpose::Jitter, key, 0, most);
@@ -233,11 +239,11 @@ impl Link {
         Travel { takes_us, fate }
     }
 
-    /// The number of the next message of this kind in this term.
+    /// Allocates the sequence number for the next message of this kind.
     pub(crate) fn next_number(&mut self, kind: MessageKind, term: Term) -> u32 {
         if term > self.term {
-            // Servers never send in an older term again, so that numbers can
-            // start anew: messages keep their names when an earlier term changes.
+            // A server's term never decreases, so `RequestVote`, `AppendEntries` and their replies
+            // can be numbered per term. Their IDs then survive changes to earlier terms.
             self.term = term;
             for raft in &mut self.numbers[..4] {
                 *raft = 0;
@@ -251,6 +257,6 @@ impl Link {
 
 fn is_down((rhythm, since): (Rhythm, Time), now: Time) -> bool {
     let phase_us = now.0.saturating_sub(since.0) % rhythm.period_us.max(1);
-    // No period is longer than an hour.
+    // Cannot overflow: a period is at most one hour.
     phase_us * SECOND_US >= rhythm.period_us * u64::from(rhythm.up_ppm)
 }

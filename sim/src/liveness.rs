@@ -1,11 +1,11 @@
-//! Liveness, in the second of two phases: first anything may happen, then a core
-//! of servers is healed for good ([`Action::Settle`](crate::Action::Settle)) and
-//! must recover within bounds that follow from the settings.
+//! Liveness checking in two phases.
 //!
-//! This file follows a run from there on. What is demanded is in `verdict`, by when
-//! in `bounds`; whom to heal and what stays broken is in `world/settle`. The promise
-//! is for the core alone, and only when elections are randomized: without that,
-//! nothing is demanded.
+//! In the first phase, any fault may occur. Then [`Action::Settle`](crate::Action::Settle)
+//! permanently heals a quorum of servers, which must meet each [`LivenessRequirement`] within
+//! [`LivenessBounds`] derived from the cluster's settings.
+//!
+//! The guarantee covers only the healed quorum, and it relies on randomized election timeouts. If
+//! the settings do not guarantee recovery, nothing is required.
 
 mod bounds;
 mod recovery;
@@ -22,38 +22,39 @@ pub use bounds::{Behind, Bounds};
 pub use recovery::Recovery;
 pub use verdict::{DEMANDS, Demand, Missing, NAME, Outcome, Verdict};
 
-/// How many times a cluster must come back to one state, without a leader, to be
-/// called a livelock.
+/// Number of times a leaderless cluster must return to the same state to count as livelocked.
 const LIVELOCK_RETURNS: u32 = 3;
 
-/// The leader that the core acknowledges.
+/// A leader that the healed quorum acknowledges.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Reign {
     leader: ServerId,
     term: Term,
     since: Time,
-    /// What it had when it was acknowledged.
+    /// Last log index of the leader at the time it was acknowledged.
     last: Index,
 }
 
-/// Follows a run from the healing on.
+/// Checks that a cluster recovers, starting from the time its quorum is healed.
 #[derive(Clone, Debug)]
 pub struct Liveness {
     calm: Calm,
     bounds: Option<Bounds>,
     reign: Option<Reign>,
-    /// Since when clients' questions count, and how many answers each must have
-    /// got for one of them to be among these.
+    /// Time from which client requests count, and the number of operations each client must
+    /// complete to be sure that one was sent after that time.
     asking: Option<(Time, Vec<u64>)>,
     met: [Option<Time>; DEMANDS.len()],
-    /// The states at which elections began, and how often each came back.
+    /// Hash of the cluster state at the start of each election, and the number of times it
+    /// occurred.
     seen: Vec<(u64, u32)>,
     latest_term: Term,
     verdict: Option<Verdict>,
 }
 
 impl Liveness {
-    /// Looks at a cluster whose core was just healed; `None` if none was.
+    /// Starts checking a cluster whose quorum has just been healed. Returns `None` if no quorum is
+    /// healed.
     pub fn new(world: &World) -> Option<Liveness> {
         let calm = world.calm()?.clone();
         let behind = behind(world, &calm);
@@ -72,22 +73,22 @@ impl Liveness {
         Some(liveness)
     }
 
-    /// When the core was healed.
+    /// Returns the time at which the quorum was healed.
     pub fn since(&self) -> Time {
         self.calm.since
     }
 
-    /// By when everything must have come; `None` when nothing is promised.
+    /// Returns the time limits for recovery, or `None` if recovery is not guaranteed.
     pub fn bounds(&self) -> Option<Bounds> {
         self.bounds
     }
 
-    /// What is certain, once it is.
+    /// Returns the verdict, or `None` if it is still undecided.
     pub fn verdict(&self) -> Option<&Verdict> {
         self.verdict.as_ref()
     }
 
-    /// Looks at the cluster after an event. Says what is certain, once it is.
+    /// Inspects the cluster after an event, and returns the verdict once it is decided.
     pub fn observe(&mut self, world: &World) -> Option<&Verdict> {
         if self.verdict.is_none() {
             self.look(world);
@@ -126,7 +127,7 @@ impl Liveness {
         self.conclude(world, reign, bounds);
     }
 
-    /// Everything is met, or something is late.
+    /// Decides the verdict if every requirement is met or one is overdue.
     fn conclude(&mut self, world: &World, reign: Reign, bounds: Bounds) {
         let now = world.now();
         if self.met.iter().all(Option::is_some) {
@@ -162,8 +163,8 @@ impl Liveness {
         }
     }
 
-    /// Finds the leader that the core acknowledges, or loses it again: that may
-    /// happen as long as a leader may still be found.
+    /// Tracks the leader that the healed quorum acknowledges. A leader may be lost again, as long
+    /// as a new one emerges before the deadline.
     fn follow_leader(&mut self, world: &World) {
         let now = world.now();
         match self.reign {
@@ -173,7 +174,8 @@ impl Liveness {
                 self.met = [None; DEMANDS.len()];
                 self.asking = None;
             }
-            // It led long enough; what happens now is its successor's.
+            // The leader was stable for long enough, so its successor takes over the remaining
+            // requirements.
             Some(reign) => {
                 if let Some(leader) = acknowledged(world, &self.calm.core) {
                     self.reign = Some(Reign {
@@ -204,8 +206,8 @@ impl Liveness {
         }
     }
 
-    /// Whether each client that asks by itself had a question answered that it
-    /// asked under this leader.
+    /// Returns whether every automatic client has completed an operation that it sent after the
+    /// leader was acknowledged.
     fn clients_answered(&self, world: &World) -> bool {
         let Some((_, enough)) = &self.asking else {
             return false;
@@ -245,8 +247,8 @@ impl Liveness {
         self.met[demand as usize].get_or_insert(now);
     }
 
-    /// Something is late. That is no failure when a server disturbs the others
-    /// that was removed and does not know it, and nothing protects these.
+    /// Fails an overdue requirement, unless a removed server is disrupting the cluster and no
+    /// option protects against that.
     fn fail(&mut self, world: &World, demand: Demand, missing: Missing) {
         if disturbed(world, &self.calm.core) {
             self.bounds = None;
@@ -277,7 +279,8 @@ impl Liveness {
         });
     }
 
-    /// Notes the cluster's state when a new term begins, without what only grows.
+    /// Records the cluster state when a new term begins, to detect livelock. Current terms are
+    /// stored relative to the highest, so that states can repeat.
     fn note_state(&mut self, world: &World) {
         let hosts = || world.hosts().iter().filter(|host| host.is_up());
         let highest = hosts().map(|host| host.node().term()).max();
@@ -324,7 +327,7 @@ fn leads(world: &World, leader: ServerId, term: Term) -> bool {
     host.is_some_and(|host| host.leads() && host.node().term() == term)
 }
 
-/// The servers of the core that the leader counts as members.
+/// Returns the healed servers that are in the leader's configuration.
 fn members<'a>(
     world: &'a World,
     core: &'a [ServerId],
@@ -338,8 +341,8 @@ fn members<'a>(
     ids.filter_map(|id| world.host(id))
 }
 
-/// The leader of the highest term, if it is in the core and all its members
-/// there follow it.
+/// Returns the healed leader with the highest term, if all healed members of its configuration
+/// follow it.
 fn acknowledged(world: &World, core: &[ServerId]) -> Option<(ServerId, Term)> {
     let leaders = core
         .iter()
@@ -354,8 +357,8 @@ fn acknowledged(world: &World, core: &[ServerId]) -> Option<(ServerId, Term)> {
     all.then_some((leader, term))
 }
 
-/// Whether a server of the core goes on starting elections after the others
-/// removed it, with nothing that keeps these from listening (dissertation 4.2.3).
+/// Returns whether a removed server keeps starting elections, with neither pre-vote nor leader
+/// stickiness to protect the others (dissertation 4.2.3).
 fn disturbed(world: &World, core: &[ServerId]) -> bool {
     let hosts = || core.iter().filter_map(|&id| world.host(id));
     let latest = hosts().max_by_key(|host| host.node().commit_index());
@@ -367,7 +370,8 @@ fn disturbed(world: &World, core: &[ServerId]) -> bool {
     hosts().any(removed) && hosts().any(listens)
 }
 
-/// A witness has no state machine, and who was one lacks what it holds.
+/// Returns whether the host has a complete state machine, which current and former witnesses do
+/// not.
 fn keeps_state(host: &Host) -> bool {
     host.node().has_commands()
 }

@@ -1,14 +1,17 @@
-//! Log-normal draws in integers: two draws in three lie between two given ends, one
-//! in six below and one in six above, some of them far above.
+//! Log-normal sampling in fixed-point arithmetic.
 //!
-//! The standard normal's inverse distribution is a table; powers and logarithms of
-//! two are made of shifts and products. No floating point: every platform draws the
-//! same.
+//! A distribution is given by two bounds, one standard deviation below and above the median in log
+//! space. About two thirds of the samples lie between them and one sixth on either side, with a
+//! long upper tail.
+//!
+//! The inverse CDF of the standard normal distribution is a lookup table, and `log2` and `exp2` use
+//! only shifts and multiplications. Avoiding floating point keeps the samples identical on every
+//! platform.
 
 use crate::settings::Span;
 
-/// The standard normal's quantiles from one half up, in steps of 1/128, times 2^16.
-/// The last one, for certainty, is cut at four.
+/// Standard normal quantiles for probabilities from 1/2 to 1 in steps of 1/128, scaled by 2^16. The
+/// last one would be infinite and is capped at four standard deviations.
 const QUANTILES: [u64; 65] = [
     0, 1283, 2567, 3852, 5139, 6427, 7718, 9012, 10310, 11611, 12917, 14228, 15545, 16869, 18199,
     19536, 20882, 22237, 23601, 24976, 26362, 27759, 29170, 30594, 32032, 33487, 34958, 36446,
@@ -17,7 +20,7 @@ const QUANTILES: [u64; 65] = [
     92917, 96565, 100_540, 104_924, 109_834, 115_453, 122_076, 130_248, 141_156, 158_437, 262_144,
 ];
 
-/// 2^(1/2), 2^(1/4), 2^(1/8), …, times 2^30.
+/// 2^(1/2), 2^(1/4), 2^(1/8), …, scaled by 2^30.
 const ROOTS: [u64; 16] = [
     1_518_500_250,
     1_276_901_417,
@@ -37,12 +40,12 @@ const ROOTS: [u64; 16] = [
     1_073_753_181,
 ];
 
-/// Fractions have so many bits.
+/// Number of fractional bits in fixed-point logarithms and quantiles.
 const FRACTION: u32 = 16;
-/// Mantissas have so many.
+/// Number of fractional bits in a mantissa.
 const MANTISSA: u32 = 30;
 
-/// A distribution: the logarithms of its median, and of how far from there an end is.
+/// A log-normal distribution, given by the mean and standard deviation of its base-2 logarithm.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Curve {
     middle: u64,
@@ -50,7 +53,7 @@ pub(crate) struct Curve {
 }
 
 impl Curve {
-    /// Two thirds of the draws lie between these.
+    /// Returns the distribution with about two thirds of its samples between `low` and `high`.
     pub(crate) fn between(low: u64, high: u64) -> Curve {
         let (low, high) = (log2(low.max(1)), log2(high.max(1)));
         Curve {
@@ -59,7 +62,7 @@ impl Curve {
         }
     }
 
-    /// A draw from random bits.
+    /// Maps 64 random bits to a sample.
     pub(crate) fn draw(self, bits: u64) -> u64 {
         let (distance, above) = normal(bits);
         let away = (distance * self.half) >> FRACTION;
@@ -71,8 +74,8 @@ impl Curve {
     }
 }
 
-/// The curve of the span that was drawn from last, since the next draw is most likely
-/// from the same.
+/// Single-entry cache of distribution parameters. Consecutive samples usually come from the same
+/// distribution.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct KnownCurve(Option<(Span, Curve)>);
 
@@ -89,7 +92,8 @@ impl KnownCurve {
     }
 }
 
-/// How far from the middle a standard normal draw lies, and whether above.
+/// Samples the standard normal distribution. Returns the fixed-point magnitude and whether the
+/// sample is positive.
 fn normal(bits: u64) -> (u64, bool) {
     let above = bits & 1 == 1;
     let place = (bits >> 58) as usize;
@@ -98,7 +102,7 @@ fn normal(bits: u64) -> (u64, bool) {
     (from + (((to - from) * within) >> FRACTION), above)
 }
 
-/// The logarithm to base 2 of a number from 1 to 2^40.
+/// Returns the fixed-point base-2 logarithm of `number`, which must be between 1 and 2^40.
 fn log2(number: u64) -> u64 {
     let whole = number.ilog2();
     let mut mantissa = (number << (40 - whole)) >> (40 - MANTISSA);
@@ -113,13 +117,13 @@ fn log2(number: u64) -> u64 {
     (u64::from(whole) << FRACTION) | fraction
 }
 
-/// Two to this power, at most an hour of microseconds.
+/// Returns 2 raised to the fixed-point `power`, capped at one hour in microseconds.
 fn exp2(power: u64) -> u64 {
     const HOUR: u64 = 3_600_000_000;
     let whole = (power >> FRACTION).min(32);
     let mut mantissa = 1_u64 << MANTISSA;
     for (place, root) in (0..FRACTION).rev().zip(ROOTS) {
-        // Which bits there are is random: no branch could be foreseen.
+        // Branchless, because the bits are random and would defeat branch prediction.
         let larger = (mantissa * root) >> MANTISSA;
         let counts = (power >> place) & 1;
         mantissa += (larger - mantissa) * counts;
@@ -154,7 +158,7 @@ mod tests {
         let below = draws.iter().filter(|&&us| us < 4_000).count();
         let above = draws.iter().filter(|&&us| us > 16_000).count();
         let under = draws.iter().filter(|&&us| us < 8_000).count();
-        // 15.87 per cent on either side.
+        // 15.87% of the samples are expected in each tail.
         assert!((9_000..10_050).contains(&below), "{below}");
         assert!((9_000..10_050).contains(&above), "{above}");
         assert!(

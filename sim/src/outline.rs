@@ -1,8 +1,8 @@
-//! The outline of a run: every event in 24 bytes, so that a view can draw a
-//! hundred thousand of them at once.
+//! Compact index of a run's events. Each event is summarized in 24 bytes, so that a view can draw
+//! 100,000 of them at once.
 //!
-//! A run keeps it only when it is asked to. What an event was in full is found
-//! by repeating it ([`Run::event_at`](crate::Run::event_at)).
+//! A run builds the index only on request. To get the full event, replay it with
+//! [`Run::event_at`](crate::Run::event_at).
 
 use std::ops::{BitOr, BitOrAssign};
 
@@ -18,86 +18,86 @@ use crate::host::Host;
 use crate::pulse::Pulse;
 use crate::world::World;
 
-/// Stands for no lane and no cause.
+/// Sentinels for an absent lane, message kind or cause.
 const NONE_8: u8 = u8::MAX;
 const NONE_32: u32 = u32::MAX;
-/// How many bits of a detail are an index; those above are a count.
+/// Number of low bits of `detail` that hold an index. The remaining bits hold a count.
 const INDEX_BITS: u32 = 24;
 const INDEX_MASK: u32 = (1 << INDEX_BITS) - 1;
 
-/// What happened, in one word.
+/// Coarse classification of an event.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[repr(u8)]
 pub enum What {
-    /// A message arrived.
+    /// A message was delivered.
     Delivered,
-    /// A message did not arrive.
+    /// A message was lost or dropped.
     Lost,
-    /// A message arrived where nobody was: its receiver is down.
+    /// A message arrived while its receiver was down.
     Missed,
-    /// A timer ran out, or a state machine was done with something.
+    /// A timer expired, or a state machine finished a pending operation.
     Deadline,
-    /// A disk finished a write.
+    /// A disk write completed or failed.
     Written,
-    /// A client asked, or asked again.
+    /// A client sent or retried a request.
     Client,
-    /// The scenario went on.
+    /// The scenario advanced without an action, for example to show a caption.
     Narrated,
     /// Servers crashed.
     Crash,
-    /// Servers started again.
+    /// Servers restarted.
     Restart,
-    /// Servers were stalled.
+    /// Servers were paused.
     Pause,
-    /// A stall ended.
+    /// Paused servers were resumed.
     Resume,
     /// Links were cut.
     Cut,
     /// Links were restored.
     Heal,
-    /// Anything else that was done to the cluster.
+    /// Any other action, or an action that was skipped.
     Acted,
 }
 
-/// What came of an event: a set.
+/// Bit set describing the effects of an event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Marks(pub u16);
 
 impl Marks {
-    /// An election began, or a pre-election.
+    /// An election or a PreVote round started.
     pub const ELECTION: Marks = Marks(1);
     /// A leader was elected.
     pub const LEADER: Marks = Marks(1 << 1);
-    /// A leader committed.
+    /// A leader advanced its commit index.
     pub const COMMIT: Marks = Marks(1 << 2);
     /// A candidate or leader became a follower.
     pub const STEP_DOWN: Marks = Marks(1 << 3);
     /// A server adopted a higher term.
     pub const TERM: Marks = Marks(1 << 4);
-    /// Something was refused: a vote, entries, or a read.
+    /// A server refused a vote, an `AppendEntries` request or a read.
     pub const REFUSED: Marks = Marks(1 << 5);
     /// Entries were removed from a log.
     pub const REMOVED: Marks = Marks(1 << 6);
-    /// A client got what it asked for.
+    /// A client request completed.
     pub const REPLY: Marks = Marks(1 << 7);
     /// A property was violated.
     pub const VIOLATION: Marks = Marks(1 << 8);
-    /// The scenario said something.
+    /// The scenario showed a caption.
     pub const SAID: Marks = Marks(1 << 9);
-    /// Somebody did something to the cluster.
+    /// The event is an action.
     pub const ACTION: Marks = Marks(1 << 10);
-    /// A server gave its vote.
+    /// A server granted its vote.
     pub const VOTE: Marks = Marks(1 << 11);
     /// Entries were appended to a log.
     pub const APPENDED: Marks = Marks(1 << 12);
-    /// The message says no.
+    /// The message is a negative response.
     pub const NEGATIVE: Marks = Marks(1 << 13);
-    /// The reader did it.
+    /// The action came from the user.
     pub const READER: Marks = Marks(1 << 14);
-    /// An election timer was set anew.
+    /// An election timer was reset.
     pub const TIMER: Marks = Marks(1 << 15);
 
-    /// Whether any of these is in the set.
+    /// Returns whether any of the flags in `any` is set.
     pub const fn has(self, any: Marks) -> bool {
         self.0 & any.0 != 0
     }
@@ -117,63 +117,66 @@ impl BitOrAssign for Marks {
     }
 }
 
-/// One event in brief.
+/// Fixed-size summary of one event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Brief {
-    /// When it happened.
+    /// Time of the event.
     pub time: Time,
     cause: u32,
     detail: u32,
     term: u16,
-    /// What came of it.
+    /// Effects of the event.
     pub marks: Marks,
     lane: u8,
     other: u8,
-    /// What happened.
+    /// Kind of event.
     pub what: What,
     message: u8,
 }
 
 impl Brief {
-    /// The event that it follows from: the one in which the message left, or
-    /// the write was asked for.
+    /// Returns the index of the causing event: the one that sent the message or issued the disk
+    /// write.
     pub fn cause(&self) -> Option<u64> {
         (self.cause != NONE_32).then_some(u64::from(self.cause))
     }
 
-    /// Where it happened: servers from 0 on, then clients.
+    /// Returns the participant at which the event happened. Lanes number the servers from 0,
+    /// followed by the clients.
     pub fn lane(&self) -> Option<usize> {
         (self.lane != NONE_8).then_some(self.lane as usize)
     }
 
-    /// Where the message came from.
+    /// Returns the lane of the message's sender.
     pub fn other(&self) -> Option<usize> {
         (self.other != NONE_8).then_some(self.other as usize)
     }
 
-    /// The kind of message that arrived or did not.
+    /// Returns the kind of the message that was delivered or lost.
     pub fn message(&self) -> Option<MessageKind> {
         MESSAGE_KINDS.get(self.message as usize).copied()
     }
 
-    /// The server's term afterwards, or the message's; the largest that fits.
+    /// Returns the server's term after the event, saturated at `u16::MAX`, or 0 if the event did
+    /// not happen at a server.
     pub fn term(&self) -> Term {
         Term(self.term.into())
     }
 
-    /// What the message is about: the last index that it carries or confirms,
-    /// or the number of the client's request.
+    /// Returns the last log index that the message carries or acknowledges, or the sequence number
+    /// of a client request. Saturates at 24 bits.
     pub fn index(&self) -> u64 {
         u64::from(self.detail & INDEX_MASK)
     }
 
-    /// How many entries the message carries; for a client's request whether it
-    /// is a read.
+    /// Returns the number of entries in the message, up to 255. For a client request, returns 1 if
+    /// it is a read and 0 otherwise.
     pub fn count(&self) -> u32 {
         self.detail >> INDEX_BITS
     }
 
-    /// The first servers that an action meant, lane 0 being the lowest bit.
+    /// Returns the targets of an action on several servers as a bit mask of lanes 0 to 31. Returns
+    /// 0 for all other events.
     pub fn concerned(&self) -> u32 {
         if self.marks.has(Marks::ACTION) && self.lane == NONE_8 {
             self.detail
@@ -183,35 +186,35 @@ impl Brief {
     }
 }
 
-/// What a server is from a moment on.
+/// A change in a server's role, term or running state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Turn {
-    /// The event that made it so.
+    /// Index of the event that caused the change.
     pub number: u64,
-    /// When that was.
+    /// Time of the change.
     pub time: Time,
-    /// Which server.
+    /// The server that changed.
     pub server: ServerId,
-    /// Its role, or nothing while it is down.
+    /// The new role, or `None` if the server is down.
     pub role: Option<Role>,
-    /// Whether it is stalled.
+    /// Whether the server is paused.
     pub paused: bool,
-    /// Its term.
+    /// The server's term after the change.
     pub term: Term,
 }
 
-/// The outline of a run so far.
+/// Summaries of all events simulated so far, along with role changes and commit metrics.
 #[derive(Clone, Debug, Default)]
 pub struct Outline {
     briefs: Chunked<Brief>,
     turns: Chunked<Turn>,
-    /// The latest turn of each server.
+    /// Most recent role change of each server.
     latest: Vec<Turn>,
     pulse: Pulse,
 }
 
 impl Outline {
-    /// The outline of a run that has not begun.
+    /// Creates the index for a run that has no events yet.
     pub(crate) fn new(world: &World) -> Outline {
         let mut outline = Outline {
             pulse: Pulse::new(world),
@@ -225,27 +228,29 @@ impl Outline {
         outline
     }
 
-    /// All events in brief; the place of each is its number.
+    /// Returns the summaries of all events, indexed by event number.
     pub fn briefs(&self) -> &Chunked<Brief> {
         &self.briefs
     }
 
-    /// What servers became, in order; the first ones are about the beginning.
+    /// Returns all role changes in order, starting with one record per server for its initial
+    /// state.
     pub fn turns(&self) -> &Chunked<Turn> {
         &self.turns
     }
 
-    /// Commits, and when a write could commit.
+    /// Returns the commit latency and availability metrics.
     pub fn pulse(&self) -> &Pulse {
         &self.pulse
     }
 
-    /// How many events happened before or at this time.
+    /// Returns the number of events at or before `time`.
     pub fn moment_at(&self, time: Time) -> u64 {
         self.briefs.partition_point(|brief| brief.time <= time) as u64
     }
 
-    /// The first event that is not the same in both, if both went that far.
+    /// Returns the index of the first event whose summaries differ, or `None` if one run is a
+    /// prefix of the other.
     pub fn first_difference(&self, other: &Outline) -> Option<u64> {
         let both = self.briefs.iter().zip(other.briefs.iter());
         let same = both.take_while(|(a, b)| a == b).count();
@@ -253,7 +258,8 @@ impl Outline {
         (same < shorter).then_some(same as u64)
     }
 
-    /// Takes down the latest event of this cluster.
+    /// Records the latest event. `violations` and `caption` are the violation count and the caption
+    /// number before that event.
     pub(crate) fn observe(&mut self, world: &World, violations: usize, caption: Option<u32>) {
         let Some(event) = world.last_event() else {
             return;
@@ -281,7 +287,7 @@ impl Outline {
         self.pulse.observe(world, self.turns.len() > turns);
     }
 
-    /// Forgets everything from this event on.
+    /// Discards all events from index `moment` onwards.
     pub(crate) fn truncate(&mut self, moment: u64) {
         self.briefs.truncate(moment as usize);
         self.pulse.truncate(moment);
@@ -387,7 +393,7 @@ fn lane_of(world: &World, address: Address) -> u8 {
     lane.try_into().unwrap_or(NONE_8)
 }
 
-/// A message, and what it carries in short.
+/// Fills in the endpoints and payload summary of a message.
 fn carry(brief: &mut Brief, world: &World, id: MessageId, packet: &Packet) {
     brief.lane = lane_of(world, id.to);
     brief.other = lane_of(world, id.from);
@@ -429,7 +435,7 @@ fn carry(brief: &mut Brief, world: &World, id: MessageId, packet: &Packet) {
     }
 }
 
-/// What was done to the cluster, and to whom.
+/// Fills in the tag and targets of an action.
 fn act(brief: &mut Brief, world: &World, action: &Action, concerned: &[ServerId]) {
     brief.what = match action {
         Action::Crash(_) | Action::Wipe(_) | Action::Fault(Fault::Crash { .. }) => What::Crash,

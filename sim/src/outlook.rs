@@ -1,8 +1,24 @@
-//! What a cluster is able to do as it stands: who reaches whom, who could win an
-//! election, and whose entries can be committed.
+//! Quorum analysis of a cluster's current state: which servers can reach each other, which could
+//! win an election, and whether a leader can commit.
 //!
-//! Whoever wants to know whether a majority is left asks here. How it came to be so is
-//! told by [`why`](crate::why).
+//! The analysis can also be run on a hypothetical cluster in which some faults are repaired. For
+//! the causes of the current state, see [`why`](crate::why).
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use raftworks_sim::outlook::{Outlook, Standing};
+//! use raftworks_sim::{Action, Run, Scenario, Selector, Time};
+//!
+//! let scenario = Scenario::parse("servers 3\nat 1s crash 1 2").unwrap();
+//! let mut run = Run::new(Arc::new(scenario), 1);
+//! run.seek_time(Time(2_000_000));
+//!
+//! let analysis = Outlook::new(run.world());
+//! assert_eq!(analysis.standing(), Standing::Stuck);
+//! let repaired = analysis.after(&Action::Restart(Selector::Down));
+//! assert_ne!(repaired.standing(), Standing::Stuck);
+//! ```
 
 mod remedies;
 
@@ -17,73 +33,74 @@ use crate::rule::Rule;
 use crate::settings::MAX_SERVERS;
 use crate::world::World;
 
-/// Why a server cannot contribute.
+/// The reason that a server does not count toward a quorum.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Obstacle {
-    /// It is down.
+    /// The server is down.
     Down,
-    /// It is stalled.
+    /// The server is paused.
     Paused,
-    /// No write to its disk ends.
+    /// The server's disk never completes a write.
     DiskStuck,
-    /// Its disk has no room for entries; it can still vote.
+    /// The server's disk has no space for entries. It can still vote unless a write is blocked.
     DiskFull,
-    /// Nothing gets there.
+    /// Messages to the server do not get through.
     CutTo,
-    /// Nothing comes back from there.
+    /// Messages from the server do not get through.
     CutFrom,
-    /// It lost what it had confirmed and does not count (its disk was wiped).
+    /// The server lost entries that it had acknowledged (its disk was wiped), so the leader no
+    /// longer counts it.
     Regressed,
-    /// Its disk has not finished writing.
+    /// The server has a disk write pending.
     Writing,
-    /// Messages are on their way.
+    /// Messages to or from the server are in flight.
     Travelling,
-    /// The leader still looks for where its log agrees (§5.3).
+    /// The leader is still probing for the index at which the logs match (§5.3).
     Probing,
-    /// It refused.
+    /// The server refused the request.
     Refused,
-    /// It has not answered yet.
+    /// The server has not responded yet.
     Silent,
 }
 
-/// What a server is to do for another one.
+/// The contribution that a candidate or leader needs from a quorum member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Service {
-    /// To vote.
+    /// Granting a vote.
     Vote,
-    /// To store entries.
+    /// Storing log entries.
     Store,
 }
 
-/// How far a cluster gets.
+/// The ability of a cluster to commit writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Standing {
-    /// This server leads and reaches a quorum: writes are committed.
+    /// This server is the leader and reaches a quorum, so writes commit.
     Serves(ServerId),
-    /// Nobody can commit, but this server could win an election.
+    /// No leader can commit, but this server could win an election.
     Electable(ServerId),
-    /// Nobody can commit, and nobody could win an election.
+    /// No leader can commit, and no server could win an election.
     Stuck,
 }
 
-/// The cluster at a moment, or as it would be if something were mended.
+/// Quorum analysis of a cluster, either as it is or with some faults assumed to be repaired.
 #[derive(Clone, Copy, Debug)]
 pub struct Outlook<'a> {
     world: &'a World,
-    /// Servers with whose machines nothing is wrong any more, a bit for each id.
+    /// Bit set of the servers whose local faults are assumed to be repaired, indexed by server ID.
     mended: u128,
-    /// No link is cut any more, and no link holds messages back.
+    /// Whether all cut links are assumed to be restored.
     healed: bool,
     unclogged: bool,
-    /// Whether a link that comes and goes counts as it is now.
+    /// Whether a flapping link counts as cut during its down phase.
     momentary: bool,
 }
 
-// A bit for each id, from 1 on.
+// `repaired` needs one bit per server ID, and IDs start at 1.
 const _: () = assert!(MAX_SERVERS < 128);
 
 impl<'a> Outlook<'a> {
-    /// The cluster as it is for a while: links that come and go count as open.
+    /// Analyzes `world`, treating flapping links as connected.
     pub fn new(world: &'a World) -> Outlook<'a> {
         Outlook {
             world,
@@ -94,7 +111,7 @@ impl<'a> Outlook<'a> {
         }
     }
 
-    /// The cluster at this very instant.
+    /// Analyzes `world` at this instant, treating a flapping link in its down phase as cut.
     pub(crate) fn of_this_instant(world: &'a World) -> Outlook<'a> {
         Outlook {
             momentary: true,
@@ -102,7 +119,8 @@ impl<'a> Outlook<'a> {
         }
     }
 
-    /// The cluster as it would be after something that mends a part of it.
+    /// Returns the analysis of the cluster as it would be after `action`. Actions that repair
+    /// nothing are ignored.
     #[must_use]
     pub fn after(mut self, action: &Action) -> Outlook<'a> {
         let who = match action {
@@ -128,7 +146,7 @@ impl<'a> Outlook<'a> {
         self
     }
 
-    /// How far the cluster gets.
+    /// Returns whether the cluster can commit writes, could elect a leader, or neither.
     pub fn standing(&self) -> Standing {
         let hosts = || self.world.hosts().iter();
         let serving = hosts().filter(|host| self.commits(host));
@@ -141,8 +159,10 @@ impl<'a> Outlook<'a> {
             .map_or(Standing::Stuck, |host| Standing::Electable(host.id()))
     }
 
-    /// The server that is the nearest to a quorum: it says best what is missing. One that
-    /// leads goes first, then those that run and reach many.
+    /// Returns the server closest to having a quorum, whose view best shows what is missing.
+    ///
+    /// Prefers working servers, then leaders, voters, servers that reach more peers, and servers
+    /// with more up-to-date logs.
     pub fn best_placed(&self) -> Option<ServerId> {
         let hosts = self.world.hosts();
         let reached = |from: ServerId| {
@@ -164,22 +184,23 @@ impl<'a> Outlook<'a> {
         best.map(Host::id)
     }
 
-    /// Whether a server leads and can commit what clients write.
+    /// Returns whether `leader` is a running leader that can commit client writes.
     pub fn commits(&self, leader: &Host) -> bool {
         let can = |id| self.obstacle(leader.id(), id, Service::Store).is_none();
-        // One without room refuses commands, whatever the others have.
+        // A leader with a full disk refuses commands regardless of its followers.
         let accepts = leader.disk().state() != DiskState::Full;
         let runs = leader.leads() && !leader.is_paused();
         runs && accepts && leader.node().configuration().missing(can).is_empty()
     }
 
-    /// Whether a server would win an election, if it asked for votes now and nobody else
-    /// did (§5.2, §5.4.1).
+    /// Returns whether server `id` would win an election if it were the only candidate (§5.2,
+    /// §5.4.1).
     pub fn could_win(&self, id: ServerId) -> bool {
         self.would_win(id, |voter| self.refuses(voter, id))
     }
 
-    /// Whether nothing but its log keeps a server from winning an election.
+    /// Returns whether an outdated log is the only thing that keeps server `id` from winning an
+    /// election.
     pub fn lacks_entries(&self, id: ServerId) -> bool {
         !self.could_win(id) && self.would_win(id, |_| false)
     }
@@ -195,7 +216,7 @@ impl<'a> Outlook<'a> {
             && configuration.is_quorum(|voter| votes(voter) && !refuses(voter))
     }
 
-    /// Whether a voter would refuse a candidate for its log (§5.4.1).
+    /// Returns whether `voter` would refuse `candidate` under the election restriction (§5.4.1).
     pub fn refuses(&self, voter: ServerId, candidate: ServerId) -> bool {
         let last = |id| self.world.host(id).map(|host| host.node().log().last());
         let (Some(ours), Some(theirs)) = (last(voter), last(candidate)) else {
@@ -210,7 +231,8 @@ impl<'a> Outlook<'a> {
         behind && keeps(CoreRule::VoteUpToDate)
     }
 
-    /// What keeps a server from doing something for another one, or for itself.
+    /// Returns the fault that keeps `server` from voting or storing entries for `from`, if any. The
+    /// two may be the same server.
     pub fn obstacle(&self, from: ServerId, server: ServerId, to_do: Service) -> Option<Obstacle> {
         let Some(host) = self.world.host(server) else {
             return Some(Obstacle::Down);
@@ -232,13 +254,13 @@ impl<'a> Outlook<'a> {
         (progress.mode == Mode::Regressed).then_some(Obstacle::Regressed)
     }
 
-    /// What is wrong with a server's own machine.
+    /// Returns the local fault (crash, pause or disk) that keeps `host` from contributing, if any.
     fn of_machine(&self, host: &Host, to_do: Service) -> Option<Obstacle> {
         if self.mended & (1 << host.id().0) != 0 {
             return None;
         }
         let disk = host.disk();
-        // What needs room waits, and all writes after it, votes included.
+        // Writes complete in order, so one that waits for space also blocks later votes.
         let blocked = disk.pending().next().is_some() && disk.next_done_at().is_none();
         let full = disk.state() == DiskState::Full && (to_do == Service::Store || blocked);
         if !host.is_up() {
@@ -254,7 +276,7 @@ impl<'a> Outlook<'a> {
         }
     }
 
-    /// Whether messages get from one server to another.
+    /// Returns whether messages from `from` can reach `to`.
     pub fn gets_through(&self, from: ServerId, to: ServerId) -> bool {
         let now = self.world.now();
         let stopped = |link: &Link| {

@@ -1,9 +1,9 @@
-//! Proofs that a server lied: two messages that it signed, of which one must be false.
+//! Detects equivocation: two contradictory messages signed by the same server.
 //!
-//! Only what no honest server ever says is a proof. It votes once in a term, and as a
-//! leader it gives an index of its term to one entry, whatever it crashes into. That it
-//! acknowledged an entry and votes later for somebody without it proves nothing: another
-//! leader may have removed the entry in the meantime.
+//! Only behavior that is impossible for an honest server counts as proof. Even across crashes, an
+//! honest server votes once per term, and as leader it creates only one entry per index in its
+//! term. Acknowledging an entry and later voting for a candidate that lacks it proves nothing,
+//! because another leader may have removed the entry in between.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -13,30 +13,31 @@ use raftworks_core::{Body, Entry, Index, Message, Payload, ServerId, Term, Time}
 use crate::command::Command;
 use crate::world::hash_of;
 
-/// How many statements are remembered: with more, the oldest terms are forgotten.
+/// Maximum number of votes, and of entries, to retain. Those from the oldest terms are evicted
+/// first.
 const REMEMBERED: usize = 1_000;
 
-/// Two things that a server signed, and that cannot both be true.
+/// Evidence that a server signed two contradictory messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Proof {
-    /// The server.
+    /// Server that signed both messages.
     pub culprit: ServerId,
-    /// The term in which it said both.
+    /// Term of both messages.
     pub term: Term,
-    /// What it said.
+    /// Contradiction between the messages.
     pub said: Said,
-    /// The event in which the second one arrived.
+    /// Index of the event that delivered the second message.
     pub event: u64,
-    /// When that was.
+    /// Virtual time of that event.
     pub time: Time,
 }
 
-/// What a server said twice, differently.
+/// A contradiction between two signed messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Said {
-    /// That it votes for these two.
+    /// The server voted for both of these candidates.
     Votes(ServerId, ServerId),
-    /// What stands at this index.
+    /// The server sent two different entries for this index.
     Entries(Index),
 }
 
@@ -53,7 +54,7 @@ impl fmt::Display for Proof {
     }
 }
 
-/// What servers have signed so far.
+/// Tracks signed votes and entries, and collects proofs of equivocation.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Statements {
     votes: BTreeMap<(Term, ServerId), ServerId>,
@@ -66,12 +67,12 @@ impl Statements {
         &self.proofs
     }
 
-    /// A signed message arrived, and its signature is right.
+    /// Records a delivered message whose signature is valid.
     pub(crate) fn hear(&mut self, message: &Message<Command>, event: u64, time: Time) {
         let (culprit, term) = (message.from, message.term);
         let said = match &message.body {
             Body::RequestVoteReply { granted: true } => self.voted(term, culprit, message.to),
-            // Whoever asks for votes has voted for itself.
+            // A `RequestVote` request implies that the candidate voted for itself.
             Body::RequestVote { .. } => self.voted(term, culprit, culprit),
             Body::AppendEntries { entries, .. } => {
                 let own = entries.iter().filter(|entry| entry.term == term);
@@ -103,7 +104,7 @@ impl Statements {
 
     fn sent(&mut self, leader: ServerId, entry: &Entry<Command>) -> Option<Said> {
         if entry.payload == Payload::Omitted {
-            // A witness is told less, and nothing else.
+            // Omitting the payload for a witness does not contradict the full entry.
             return None;
         }
         let hash = hash_of(&entry.payload);

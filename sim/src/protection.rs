@@ -1,9 +1,9 @@
-//! What protects the messages between servers, from the sender to the judgement at the
-//! receiver's door.
+//! Model of transport security between servers: authentication, replay protection, encryption,
+//! signatures and rate limiting.
 //!
-//! Nothing is computed here: a [`Seal`] says who made it with which keys, and whether
-//! the message is still what was sealed. The laboratory of attacks computes the real
-//! thing beside it, and both must agree on every message.
+//! No cryptography is computed here. A [`Seal`] records who sealed a message with which keys, and
+//! whether the message has been altered since. The attack lab runs real cryptography alongside this
+//! model, and the two must agree on every message.
 
 use std::collections::BTreeMap;
 
@@ -11,23 +11,23 @@ use raftworks_core::{ServerId, Time};
 
 use crate::event::LossReason;
 
-/// How messages between servers are protected. Each way has what the one before it has.
+/// Level of transport security. Each level includes the ones before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub enum Protection {
-    /// Not at all, as in the paper.
+    /// No protection, as in the paper.
     #[default]
     Nothing,
-    /// Each message has a tag that only its two ends can make (HMAC-SHA-256).
+    /// Each message is authenticated with a key shared by its sender and receiver (HMAC-SHA-256).
     Keys,
-    /// Each message has a number, and none is taken twice (RFC 4303, 3.4.3).
+    /// Each message has a sequence number, which is accepted only once (RFC 4303, section 3.4.3).
     Numbers,
-    /// Messages cannot be read (ChaCha20-Poly1305), and old ones are refused.
+    /// Messages are encrypted (ChaCha20-Poly1305), and expired ones are rejected.
     Encryption,
-    /// Messages are signed (Ed25519): whoever contradicts itself is convicted.
+    /// Messages are signed (Ed25519), which makes equivocation provable.
     Signatures,
 }
 
-/// All of them, the weakest first.
+/// All protection levels, from weakest to strongest.
 pub const PROTECTIONS: [Protection; 5] = [
     Protection::Nothing,
     Protection::Keys,
@@ -36,11 +36,12 @@ pub const PROTECTIONS: [Protection; 5] = [
     Protection::Signatures,
 ];
 
-/// How long old keys are taken after they were renewed: messages are on their way.
+/// Grace period after a key rotation, in which the previous keys remain valid for messages in
+/// flight.
 const OVERLAP_US: u64 = 100_000;
 
 impl Protection {
-    /// Its name in the language of scenarios.
+    /// Returns the keyword for this level in scenario files.
     pub const fn name(self) -> &'static str {
         match self {
             Protection::Nothing => "off",
@@ -51,8 +52,10 @@ impl Protection {
         }
     }
 
-    /// What it costs to seal and to open one message, in microseconds: the same whether
-    /// it is computed or not. Measured by `cargo run --release -p raftworks-labs --example sealing`.
+    /// Returns the simulated cost of sealing and opening one message, in microseconds.
+    ///
+    /// The cost is the same whether or not real cryptography runs. It was measured with
+    /// `cargo run --release -p raftworks-labs --example sealing`.
     pub const fn cost_us(self) -> u64 {
         match self {
             Protection::Nothing => 0,
@@ -63,58 +66,58 @@ impl Protection {
     }
 }
 
-/// What a message was sealed with.
+/// Security metadata of a message, which stands in for its MAC or signature.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Seal {
-    /// How it was protected when it left.
+    /// Protection level at the time of sending.
     pub protection: Protection,
-    /// The sender and the receiver that it names.
+    /// Sender and receiver that the seal is bound to.
     pub ends: (ServerId, ServerId),
-    /// The keys that it was made with: they count from 0.
+    /// Generation of the keys used, starting at 0.
     pub keys: u32,
-    /// Its number on this direction of the link.
+    /// Sequence number on this direction of the link.
     pub number: u64,
-    /// When that was.
+    /// Time at which the message was sealed.
     pub time: Time,
-    /// Whether the message is still what was sealed, by somebody who had the keys.
+    /// Whether the message is unaltered and was sealed by a holder of the keys.
     pub fits: bool,
 }
 
-/// What both ends of all links know of keys and numbers.
+/// Key generation, sequence numbers and rate limits for all links.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Keys {
-    /// How often they were renewed, and when for the last time.
+    /// Current key generation, which equals the number of rotations so far.
     pub(crate) renewed: u32,
     renewed_at: Time,
     links: BTreeMap<(ServerId, ServerId), Numbers>,
 }
 
-/// One direction of a link: the last number that was given, and those that arrived.
+/// Sequence numbers, replay window and rate limit for one direction of a link.
 #[derive(Clone, Copy, Debug, Default)]
 struct Numbers {
     given: u64,
     highest: u64,
-    /// A bit for each of the 64 numbers up to the highest one.
+    /// Replay window: bit `i` is set if sequence number `highest - i` has been received.
     seen: u64,
-    /// Until when the sender has used up what it may send.
+    /// Time until which the sender has used up its rate limit.
     used_until: Time,
 }
 
-/// What a server asks of the messages that come to it.
+/// A server's requirements for incoming messages.
 pub(crate) struct Door {
     pub(crate) protection: Protection,
-    /// How long they may have been on their way.
+    /// Maximum age of a message, in microseconds.
     pub(crate) fresh_us: u64,
-    /// How many it takes from each other server in a second, if there is a limit.
+    /// Maximum number of messages per second from each peer, if limited.
     pub(crate) most: Option<u64>,
 }
 
-/// What may come at once is what may come in this time.
+/// Burst size of the rate limiter, expressed as a duration at the permitted rate.
 const BURST_US: u64 = 100_000;
 
 impl Numbers {
-    /// A message with this number arrives. Says whether it is the first one, as far as
-    /// can be known: what is too old to remember was perhaps there.
+    /// Records a sequence number and returns whether it is new. Numbers older than the window are
+    /// rejected, since they may be replays.
     fn take(&mut self, number: u64) -> bool {
         if number > self.highest {
             let further = number - self.highest;
@@ -128,8 +131,10 @@ impl Numbers {
         first
     }
 
-    /// Whether the sender may send another message now, of so many in a second: a token bucket.
-    /// Heartbeats need none of their own, since whatever a leader sends is one.
+    /// Takes a token from a bucket that refills at the given rate per second, and returns whether
+    /// one was available.
+    ///
+    /// Heartbeats need no separate allowance, because every message from a leader acts as one.
     fn has_room(&mut self, most: u64, now: Time) -> bool {
         let takes_us = 1_000_000 / most.max(1);
         let used_until = self.used_until.max(now).after_us(takes_us);
@@ -142,13 +147,13 @@ impl Numbers {
 }
 
 impl Keys {
-    /// New keys for everybody who takes part.
+    /// Rotates the keys of all participating servers.
     pub(crate) fn renew(&mut self, now: Time) {
         self.renewed += 1;
         self.renewed_at = now;
     }
 
-    /// Seals a message that leaves now.
+    /// Seals an outgoing message with the current keys and the next sequence number.
     pub(crate) fn seal(
         &mut self,
         protection: Protection,
@@ -167,7 +172,8 @@ impl Keys {
         }
     }
 
-    /// A message arrives between these ends. Says why it is refused, if it is.
+    /// Verifies an incoming message. Returns the reason for rejecting it, or `None` if it is
+    /// accepted.
     pub(crate) fn judge(
         &mut self,
         door: &Door,
@@ -188,7 +194,8 @@ impl Keys {
             return None;
         }
         let link = self.links.entry(ends).or_default();
-        // Whoever is refused leaves no trace, and is refused again when asked again.
+        // Work on a copy so that a rejected message changes no state, and verifying it again gives
+        // the same result.
         let mut after = *link;
         if protection >= Protection::Numbers && !seal.is_some_and(|it| after.take(it.number)) {
             return Some(LossReason::Repeated);
@@ -231,7 +238,7 @@ mod tests {
         assert!(numbers.take(1_000) && !numbers.take(1_000));
     }
 
-    /// How many of those that come at these times get in.
+    /// Returns how many of the messages that arrive at `times` pass the rate limiter.
     fn let_in(link: &mut Numbers, times: impl Iterator<Item = u64>) -> usize {
         let taken = times.filter(|&us| link.has_room(100, Time(us)));
         taken.count()
@@ -246,9 +253,9 @@ mod tests {
             109,
             "100, and at first 10 at once"
         );
-        // What nobody uses is not saved up for ever.
+        // Unused allowance accumulates only up to the burst size.
         assert_eq!(let_in(&mut link, [60_000_000; 99].into_iter()), 10);
-        // However few may come, one may.
+        // Even the lowest rate admits one message.
         assert!(Numbers::default().has_room(1, Time(0)));
     }
 }

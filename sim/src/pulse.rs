@@ -1,7 +1,7 @@
-//! How well a run serves its clients: how long commits take, and when a write could
-//! commit at all.
+//! Commit latency and write availability over the course of a run.
 //!
-//! Kept with the outline: each event costs the same, however long the run is.
+//! The metrics are updated incrementally with the event index, at a cost per event that does not
+//! grow with the length of the run.
 
 use raftworks_core::{CommitReason, Index, Note, ServerId, Time};
 
@@ -11,37 +11,37 @@ use crate::host::Host;
 use crate::outlook::Outlook;
 use crate::world::World;
 
-/// How far back the beginning of a commit is looked for.
+/// Maximum number of append records searched to find when a committed entry was appended.
 const MOST_IN_FLIGHT: usize = 1_000;
 
-/// A leader committed.
+/// An advance of a leader's commit index.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Commit {
-    /// The event.
+    /// Index of the event.
     pub number: u64,
-    /// When.
+    /// Time of the commit.
     pub time: Time,
-    /// Up to which entry.
+    /// The new commit index.
     pub index: Index,
-    /// How long that entry was in the leader's log, in microseconds; nothing for an
-    /// entry that the leader had before it led.
+    /// Time from append to commit of the entry at `index`, in microseconds. `None` if the leader
+    /// already had the entry when it was elected.
     pub waited_us: Option<u64>,
 }
 
-/// From an event on, a write could commit, or could not.
+/// A change in whether the cluster has a leader or can commit writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Service {
-    /// The event.
+    /// Index of the event that caused the change.
     pub number: u64,
-    /// When.
+    /// Time of the change.
     pub time: Time,
-    /// Whether some server leads.
+    /// Whether there is a leader.
     pub leader: bool,
-    /// Whether one leads and reaches enough others to commit.
+    /// Whether a leader reaches a quorum and can commit.
     pub available: bool,
 }
 
-/// A leader appended entries to its own log.
+/// An append by a leader to its own log.
 #[derive(Clone, Copy, Debug)]
 struct Appended {
     number: u64,
@@ -50,18 +50,18 @@ struct Appended {
     last: Index,
 }
 
-/// Commits and availability of a run so far.
+/// History of commits and availability in a run.
 #[derive(Clone, Debug, Default)]
 pub struct Pulse {
     commits: Chunked<Commit>,
     services: Chunked<Service>,
     appended: Chunked<Appended>,
-    /// Some link is cut again and again: every event may find another state.
+    /// Whether a link may be flapping, in which case availability can change at any event.
     flaps: bool,
 }
 
 impl Pulse {
-    /// The pulse of a run that has not begun.
+    /// Creates the metrics for a run that has no events yet.
     pub(crate) fn new(world: &World) -> Pulse {
         let mut pulse = Pulse::default();
         pulse.services.push(Service {
@@ -73,19 +73,18 @@ impl Pulse {
         pulse
     }
 
-    /// All commits by leaders, in order.
+    /// Returns all commits by leaders, in order.
     pub fn commits(&self) -> &Chunked<Commit> {
         &self.commits
     }
 
-    /// When there was a leader, and when a write could commit: the changes, in
-    /// order. The first one is about the beginning.
+    /// Returns all availability changes in order, starting with the initial state.
     pub fn services(&self) -> &Chunked<Service> {
         &self.services
     }
 
-    /// Takes down the latest event; `turned` says whether a server became something
-    /// else in it.
+    /// Records the latest event. `role_changed` is true if it changed any server's role, term or
+    /// running state.
     pub(crate) fn observe(&mut self, world: &World, turned: bool) {
         let Some(event) = world.last_event() else {
             return;
@@ -144,7 +143,7 @@ impl Pulse {
         }
     }
 
-    /// When a leader appended this entry.
+    /// Returns the time at which `leader` appended the entry at `index`.
     fn appended_at(&self, leader: ServerId, index: Index) -> Option<Time> {
         let latest = self.appended.iter().rev().take(MOST_IN_FLIGHT);
         let own = latest.take_while(|appended| appended.server == leader);
@@ -152,23 +151,23 @@ impl Pulse {
         covering.last().map(|appended| appended.time)
     }
 
-    /// Forgets everything from this event on.
+    /// Discards all records from event index `moment` onwards.
     pub(crate) fn truncate(&mut self, moment: u64) {
         let commits = self.commits.partition_point(|it| it.number < moment);
         self.commits.truncate(commits);
         let appended = self.appended.partition_point(|it| it.number < moment);
         self.appended.truncate(appended);
-        // The first one is about the beginning, and no event.
+        // The first record is the initial state and belongs to no event.
         let services = self.services.iter().skip(1);
         let kept = services.take_while(|it| it.number < moment).count();
         self.services.truncate(kept + 1);
-        // Nobody knows any more; the next action looks again.
+        // The flapping state at that point is unknown. Assume the worst until the next action.
         self.flaps = true;
     }
 }
 
-/// Whether a client's write could commit now: a server leads and reaches a quorum
-/// whose disks take entries.
+/// Returns whether a client write could commit now, which takes a leader that reaches a quorum with
+/// working disks.
 pub fn can_commit(world: &World) -> bool {
     let outlook = Outlook::of_this_instant(world);
     world.hosts().iter().any(|host| outlook.commits(host))

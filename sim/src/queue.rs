@@ -1,5 +1,10 @@
-//! When messages meet their fate. Everything else that can happen is found by
-//! looking at the servers and clients, of which there are few.
+//! Priority queue of in-flight messages, ordered by the time of their delivery or loss.
+//!
+//! Messages live in a slab, and a binary heap refers to them by slot. Rescheduling, suspending or
+//! removing a message does not search the heap. It invalidates the message's ticket instead, and
+//! stale entries are discarded when they reach the top. The top entry is therefore always valid.
+//!
+//! Timers are not queued here: servers and clients are few enough to scan.
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::BinaryHeap;
@@ -8,18 +13,18 @@ use raftworks_core::Time;
 
 use crate::flight::{Address, Flight, MessageId};
 
-/// One entry: a flight in this slot ends at this time. Ties at one instant are
-/// broken by what the message is, never by when it was queued.
+/// A heap entry for one in-flight message. Ties in time are broken by message ID rather than by
+/// insertion order.
 #[derive(Clone, Copy, Debug)]
 struct Entry {
     time: Time,
     key: u64,
-    /// The ticket, which no two entries share, and below it the slot.
+    /// The unique ticket in the high bits and the slot in the low `SLOT_BITS` bits.
     place: u64,
 }
 
-/// Tickets are above this bit: there is room for 268 million messages on their way, and
-/// for 68 thousand million in a run, both more than any memory or patience.
+/// The number of bits for the slot. This allows 268 million messages in flight and 68 billion
+/// tickets per run, far more than is feasible to simulate.
 const SLOT_BITS: u32 = 28;
 
 impl Entry {
@@ -65,7 +70,7 @@ impl PartialOrd for Entry {
         Some(self.cmp(other))
     }
 
-    // What the heap asks. The times decide nearly always.
+    // The heap compares with `le`, and the times almost always differ.
     #[inline]
     fn le(&self, other: &Entry) -> bool {
         if self.time != other.time {
@@ -81,7 +86,7 @@ impl Ord for Entry {
     }
 }
 
-/// All flights, and the order in which they end.
+/// The in-flight messages, ordered by their `ends_at` time.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Queue {
     heap: BinaryHeap<Reverse<Entry>>,
@@ -90,7 +95,7 @@ pub(crate) struct Queue {
     tickets: u64,
 }
 
-/// A number that orders messages by what they are.
+/// Packs a message ID into the key that orders simultaneous messages.
 pub(crate) fn key_of(id: MessageId) -> u64 {
     let end = |address| match address {
         Address::Server(server) => server.0 & 0xFFF,
@@ -100,7 +105,7 @@ pub(crate) fn key_of(id: MessageId) -> u64 {
 }
 
 impl Queue {
-    /// Puts a flight in; it ends at its `ends_at`.
+    /// Schedules a message for its `ends_at` time and returns its slot.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn launch(&mut self, mut flight: Flight) -> u32 {
         self.tickets += 1;
@@ -114,7 +119,7 @@ impl Queue {
         slot
     }
 
-    /// The flight's end was changed: forget the entry about it, make a new one.
+    /// Reschedules a message after its `ends_at` changed, invalidating its old heap entry.
     pub(crate) fn reschedule(&mut self, slot: u32) {
         self.tickets += 1;
         let ticket = self.tickets;
@@ -126,7 +131,7 @@ impl Queue {
         self.settle();
     }
 
-    /// The flight stays where it is until it is rescheduled.
+    /// Unschedules a message until the next `reschedule`. It keeps its slot.
     pub(crate) fn suspend(&mut self, slot: u32) {
         if let Some(flight) = &mut self.slots[slot as usize] {
             flight.ticket = 0;
@@ -134,7 +139,7 @@ impl Queue {
         self.settle();
     }
 
-    /// Takes a flight out.
+    /// Removes a message and frees its slot.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn remove(&mut self, slot: u32) -> Option<Flight> {
         let flight = self.slots[slot as usize].take();
@@ -145,12 +150,12 @@ impl Queue {
         flight
     }
 
-    /// The flight that ends next, and when.
+    /// Returns the time and slot of the earliest scheduled message.
     pub(crate) fn next(&self) -> Option<(Time, u32)> {
         self.heap.peek().map(|Reverse(e)| (e.time, e.slot()))
     }
 
-    /// All flights that end when nothing happens to them, and when.
+    /// Returns the slot and time of every message that is not suspended, in arbitrary order.
     pub(crate) fn scheduled(&self) -> impl Iterator<Item = (u32, Time)> {
         let entries = self.heap.iter().map(|Reverse(entry)| entry);
         let current = entries.filter(|entry| {
@@ -168,18 +173,18 @@ impl Queue {
         self.slots.get_mut(slot as usize)?.as_mut()
     }
 
-    /// The slot of the flight with this name.
+    /// Returns the slot of the message with this ID. Takes linear time.
     pub(crate) fn find(&self, id: MessageId) -> Option<u32> {
         let named = |slot: &Option<Flight>| slot.as_ref().is_some_and(|f| f.id == id);
         self.slots.iter().position(named).map(|slot| slot as u32)
     }
 
-    /// All flights, in the order of their slots.
+    /// Returns all messages in slot order.
     pub(crate) fn flights(&self) -> impl Iterator<Item = &Flight> {
         self.slots.iter().flatten()
     }
 
-    /// The slots that are in use.
+    /// Returns the occupied slots.
     pub(crate) fn slots(&self) -> Vec<u32> {
         let slots = self.slots.iter().zip(0_u32..);
         let used = slots.filter(|(flight, _)| flight.is_some());
@@ -191,7 +196,7 @@ impl Queue {
         self.heap.push(Reverse(Entry::new(slot, flight)));
     }
 
-    /// Removes entries that are about nothing any more from the front.
+    /// Pops stale entries until the top of the heap is valid.
     fn settle(&mut self) {
         while let Some(Reverse(entry)) = self.heap.peek() {
             let flight = self.slots[entry.slot() as usize].as_ref();

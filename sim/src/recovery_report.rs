@@ -1,34 +1,33 @@
-//! What came of something that was done to the cluster: a crash, a restart, a handover, a
-//! change of members, a cut.
+//! Measures the impact of an action, such as a crash, restart, leadership transfer, membership
+//! change or partition: write downtime, catch-up time and client latency.
 
 use crate::outlook::{Outlook, Standing};
 use crate::{Action, EventKind, Host, Index, Record, Run, Time, World};
 
-/// How many events are watched at a time.
+/// Maximum number of events processed per call to [`ImpactWatcher::advance`].
 const MOST_EVENTS: u32 = 1_000;
 
-/// How the cluster got over it, until the next thing was done.
+/// The impact of one action on the cluster, measured until the next action.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Report {
-    /// When it was done.
+    /// Time of the action.
     pub at: Time,
-    /// What it was, as scenarios say it.
+    /// The action in scenario syntax. Simultaneous actions are joined with commas.
     pub action: String,
-    /// How long nobody led who could commit what is written.
+    /// Total time without a leader that could commit writes, in microseconds.
     pub without_writes_us: u64,
-    /// How long it took until all that run had applied everything that was committed; none if
-    /// that did not happen any more.
+    /// Time until the cluster was available and every running server had applied all committed
+    /// entries, in microseconds. `None` if that never happened.
     pub caught_up_us: Option<u64>,
-    /// Whether all that run agree about committed entries, and about the values that came of
-    /// them.
+    /// Whether all running servers agree on the committed entries and on the resulting state.
     pub agree: bool,
-    /// How many properties failed.
+    /// Number of property violations since the action.
     pub violations: usize,
-    /// How many requests were answered.
+    /// Number of client requests that received a response.
     pub answered: usize,
-    /// How long the slowest answer took.
+    /// Highest latency among those requests, in microseconds.
     pub slowest_us: u64,
-    /// How many requests still wait.
+    /// Number of client requests that are still pending.
     pub waiting: usize,
 }
 
@@ -44,18 +43,18 @@ impl Report {
     }
 }
 
-/// Watches a run, and reports on everything that is done to the cluster.
+/// Observes a run and produces an [`ImpactReport`] for each action other than a client request.
 #[derive(Default)]
 pub struct Reports {
     done: Vec<Report>,
     open: Option<Report>,
-    /// When the last event was, and whether nothing could be written after it.
+    /// Time of the last observed event.
     last: Time,
     is_stopped: bool,
 }
 
 impl Reports {
-    /// Looks at the run after each event.
+    /// Updates the current report, or starts a new one. Call this after every event.
     pub fn observe(&mut self, world: &World) {
         let now = world.now();
         self.pass(now);
@@ -98,7 +97,7 @@ impl Reports {
         });
     }
 
-    /// Time passes, and nothing changes in it.
+    /// Advances to `until`, counting the elapsed time as downtime if the cluster is unavailable.
     fn pass(&mut self, until: Time) {
         let passed = until.0.saturating_sub(self.last.0);
         if let Some(report) = self.open.as_mut().filter(|_| self.is_stopped) {
@@ -127,7 +126,7 @@ impl Reports {
         self.done.push(report);
     }
 
-    /// All of them, when the run ends at this time.
+    /// Ends the measurement at `until` and returns all reports in order.
     pub fn finish(mut self, world: &World, until: Time) -> Vec<Report> {
         self.pass(until);
         self.close(world);
@@ -135,14 +134,14 @@ impl Reports {
     }
 }
 
-/// What comes of what is done next in a run.
+/// Incrementally measures the impact of the next action in a run.
 pub struct Aftermath {
     run: Run,
     reports: Reports,
 }
 
 impl Aftermath {
-    /// The run stands before it.
+    /// Creates a watcher for `run`, whose playhead must be just before the action.
     pub fn of(run: Run) -> Aftermath {
         Aftermath {
             run,
@@ -150,8 +149,10 @@ impl Aftermath {
         }
     }
 
-    /// Watches some more of the run, up to this moment, and reports once it is over: when all
-    /// that run have caught up, and whoever waited for that has an answer.
+    /// Processes a bounded batch of events, stopping at event index `until`.
+    ///
+    /// Returns the report once every running server has caught up and all requests issued up to
+    /// that point have ended. Returns `None` until then.
     pub fn watch(&mut self, until: u64) -> Option<Report> {
         for _ in 0..MOST_EVENTS {
             if self.run.moment() >= until {
@@ -160,7 +161,7 @@ impl Aftermath {
             self.run.step_forward()?;
             let world = self.run.world();
             self.reports.observe(world);
-            // What was refused had no effect.
+            // A skipped action opens no report.
             if self.reports.open.as_ref()?.is_over(world) {
                 let reports = std::mem::take(&mut self.reports);
                 return reports.finish(world, world.now()).pop();
@@ -180,7 +181,9 @@ fn have_caught_up(world: &World) -> bool {
     running(world).all(|host| host.node().last_applied() >= committed)
 }
 
-/// Two logs are equal up to an index where they have the same term there.
+/// Returns whether all running servers agree on their committed entries and applied state.
+///
+/// By Log Matching (§5.3), it is enough to compare terms at the lower of two commit indexes.
 fn agree(world: &World) -> bool {
     let mut pairs = running(world).flat_map(|a| running(world).map(move |b| (a, b)));
     pairs.all(|(a, b)| {
@@ -188,7 +191,7 @@ fn agree(world: &World) -> bool {
         let both = one.commit_index().min(other.commit_index());
         let terms = (one.log().term_at(both), other.log().term_at(both));
         let same_log = !matches!(terms, (Some(one), Some(other)) if one != other);
-        // Witnesses have no values.
+        // Witnesses store no commands, so they have no state to compare.
         let have_values = one.has_commands() && other.has_commands();
         let same_place = have_values && one.last_applied() == other.last_applied();
         same_log && (!same_place || a.store().digest() == b.store().digest())

@@ -1,19 +1,19 @@
-//! Why a server said no to what it was asked from outside.
+//! Errors returned for administrative requests.
 
 use std::fmt;
 
 use raftworks_core::{ChangeRefusal, ConfigError, ConfigurationError, TransferRefusal};
 
-/// Why a server said no.
+/// The reason why an administrative request was refused.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Refusal {
-    /// It does not hand on its leadership.
+    /// The server refused to transfer leadership.
     Transfer(TransferRefusal),
-    /// It does not change the members.
+    /// The server refused the membership change.
     Change(ChangeRefusal),
-    /// These would be no members.
+    /// The requested members do not form a valid configuration.
     Members(ConfigurationError),
-    /// It could not work with these settings.
+    /// The requested settings are invalid.
     Settings(ConfigError),
 }
 

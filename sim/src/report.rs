@@ -1,6 +1,7 @@
-//! The state of a cluster under names that programs can rely on: what
-//! `raftworks run --json` prints and what the page's JavaScript API returns.
-//! Documented in `docs/json.md`.
+//! Serializable snapshot of a cluster's state.
+//!
+//! These types define the output of `raftworks run --json` and of the playground's JavaScript API,
+//! so their field names are stable. The format is documented in `docs/json.md`.
 
 mod clients;
 
@@ -15,88 +16,88 @@ pub use clients::{
     LinearizabilityReport, MomentReport, OperationReport, SearchReport, SuspicionReport,
 };
 
-/// One server.
+/// State of one server.
 #[derive(Serialize, Debug)]
 pub struct ServerReport {
-    /// Its id.
+    /// Server ID.
     pub id: u64,
-    /// Whether it runs.
+    /// Whether the server is running.
     pub up: bool,
-    /// Whether it is stalled.
+    /// Whether the server is paused.
     pub paused: bool,
     /// `follower`, `pre-candidate`, `candidate` or `leader`.
     pub role: &'static str,
-    /// Its current term.
+    /// Current term.
     pub term: u64,
-    /// Whom it voted for in that term.
+    /// The candidate that the server voted for in the current term.
     pub voted_for: Option<u64>,
-    /// The last entry that its snapshot covers; 0 without one.
+    /// Last index covered by the snapshot, or 0 if there is no snapshot.
     pub snapshot_index: u64,
-    /// Its latest configuration.
+    /// Latest configuration in the log.
     pub configuration: ConfigurationReport,
-    /// Its log, from index 1 or from where it was compacted on.
+    /// Log entries that have not been compacted.
     pub log: Vec<EntryReport>,
-    /// The highest entry that it knows to be committed.
+    /// Highest index known to be committed.
     pub commit_index: u64,
-    /// The highest entry that it applied.
+    /// Highest index applied to the state machine.
     pub last_applied: u64,
-    /// Its state machine.
+    /// Contents of the key-value store.
     pub state: BTreeMap<String, String>,
 }
 
-/// A configuration.
+/// A cluster configuration.
 #[derive(Serialize, Debug)]
 pub struct ConfigurationReport {
-    /// Its entry; 0 for the one that the cluster began with.
+    /// Index of the configuration entry, or 0 for the initial configuration.
     pub index: u64,
-    /// Those who vote, witnesses included.
+    /// Voters, including witnesses.
     pub voters: Vec<u64>,
-    /// Those who receive the log without a vote.
+    /// Servers that receive the log but do not vote.
     pub learners: Vec<u64>,
-    /// The voters that keep no commands.
+    /// Voters that store entries without their commands.
     pub witnesses: Vec<u64>,
-    /// While joint, the voters that are being replaced.
+    /// Voters of the old configuration during joint consensus, otherwise empty.
     pub outgoing: Vec<u64>,
-    /// How many voters decide.
+    /// Election and commit quorum sizes.
     pub quorums: QuorumsReport,
 }
 
-/// How many voters decide.
+/// Election and commit quorum sizes.
 #[derive(Serialize, Debug)]
 pub struct QuorumsReport {
-    /// How many elect a leader.
+    /// Number of votes needed to elect a leader.
     pub elect: usize,
-    /// How many commit an entry.
+    /// Number of voters that must store an entry to commit it.
     pub commit: usize,
 }
 
-/// One entry of a log.
+/// A log entry.
 #[derive(Serialize, Debug)]
 pub struct EntryReport {
-    /// Its index.
+    /// Log index.
     pub index: u64,
-    /// Its term.
+    /// Term in which the entry was created.
     pub term: u64,
     /// `noop`, `command`, `configuration`, or `omitted` for a command on a witness.
     pub kind: &'static str,
 }
 
-/// One violation.
+/// A property violation.
 #[derive(Serialize, Debug)]
 pub struct ViolationReport {
     /// The property's number, `I1` to `I24`.
     pub number: &'static str,
-    /// The property's name; where the paper has one, the paper's.
+    /// The property's name, taken from the Raft paper where it has one.
     pub property: &'static str,
-    /// The event after which it failed.
+    /// Index of the event after which the property failed.
     pub event: u64,
-    /// When that was.
+    /// Time of that event, in microseconds.
     pub time_us: u64,
-    /// What was seen.
+    /// Human-readable description of the violation.
     pub detail: String,
 }
 
-/// The word for a role.
+/// Returns the name of `role` as it appears in JSON output.
 pub fn role_name(role: Role) -> &'static str {
     match role {
         Role::Follower => "follower",

@@ -1,7 +1,7 @@
-//! All rules that can be disabled: those of the algorithm, which the core implements,
-//! and those of the host application, which the simulator implements.
+//! All rules that can be disabled: those of the algorithm, which the core implements, and those of
+//! the host application, which the simulator implements.
 //!
-//! `docs/rules.md` describes each rule and lists real bugs that broke it.
+//! The book describes each rule and lists real bugs that broke it.
 
 use raftworks_core::{Rule as CoreRule, RuleGroup, Rules as CoreRules};
 

@@ -1,9 +1,27 @@
-//! A run: scenario, seed and actions. It moves to any of its moments at once.
+//! A seekable simulation run, fully determined by a scenario, a seed and the user's actions.
 //!
-//! Every so often the cluster is kept as a checkpoint, whose storage is shared
-//! with its neighbours; a seek goes to the checkpoint before and repeats what
-//! follows. What has happened once is noted down as marks, from which a view
-//! draws the whole run without repeating it.
+//! A position in a run, called a *moment*, is the number of events before it. The *playhead* is the
+//! current position, and the *frontier* is the furthest position simulated so far.
+//!
+//! The run clones the cluster at regular intervals as checkpoints, which share most of their
+//! storage. Seeking restores the preceding checkpoint and replays from there. Notable events are
+//! recorded as [`RunMark`]s when they are first simulated, so a view can draw the whole timeline
+//! without replaying it.
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use raftworks_sim::{Run, Scenario};
+//!
+//! let mut run = Run::new(Arc::new(Scenario::default()), 1);
+//! run.seek(100);
+//! let digest = run.world().digest();
+//!
+//! run.seek(500);
+//! run.seek(100);
+//! assert_eq!(run.world().digest(), digest);
+//! assert_eq!(run.frontier(), 500);
+//! ```
 
 mod walk;
 
@@ -20,28 +38,28 @@ use crate::outline::Outline;
 use crate::scenario::Scenario;
 use crate::world::World;
 
-/// A checkpoint every so many events: repeating them takes a few milliseconds.
+/// Number of events between checkpoints. Replaying this many takes a few milliseconds.
 const CHECKPOINT_EVENTS: u64 = 2_000;
 
-/// An action of the reader, and where in the run it happens.
+/// A user action and its position in a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RunAction {
-    /// The number of the event that it is.
+    /// Event index that the action occupies.
     pub number: u64,
-    /// When it happens.
+    /// Time of the action.
     pub time: Time,
-    /// What it is.
+    /// The action to perform.
     pub action: Action,
 }
 
-/// What a mark stands for.
+/// The kind of event that a [`RunMark`] records.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MarkKind {
     /// A server started an election.
     Election,
     /// A leader was elected.
     Leader,
-    /// A leader committed.
+    /// A leader advanced its commit index.
     Commit,
     /// A server crashed.
     Crash,
@@ -55,57 +73,59 @@ pub enum MarkKind {
     Partition,
     /// Links were restored.
     Heal,
-    /// A client's command was done.
+    /// A client request completed.
     ClientDone,
-    /// The scenario said something.
+    /// The scenario showed a caption.
     Said,
     /// A property was violated.
     Violation,
-    /// The reader or the scenario did something else.
+    /// Any other action by the user or the scenario.
     Other,
 }
 
-/// An interesting event.
+/// A notable event, recorded for display on the timeline.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Mark {
-    /// The event's number.
+    /// Index of the event.
     pub number: u64,
-    /// When it happened.
+    /// Time of the event.
     pub time: Time,
-    /// What it was.
+    /// Kind of event.
     pub kind: MarkKind,
-    /// The server that it happened to, when it was one.
+    /// The affected server, if any. For an action on a group of servers, the first of them.
     pub server: Option<ServerId>,
-    /// That server's term afterwards.
+    /// That server's term after the event, or 0 if there is no server.
     pub term: Term,
 }
 
-/// A run, and a playhead in it.
+/// A deterministic simulation with a playhead that can move forwards and backwards.
 #[derive(Clone, Debug)]
 pub struct Run {
     scenario: Arc<Scenario>,
     seed: u64,
     actions: Vec<RunAction>,
-    /// Clusters after 0, `CHECKPOINT_EVENTS`, 2 × `CHECKPOINT_EVENTS`, … events.
+    /// Cluster states after 0, `CHECKPOINT_EVENTS`, 2 × `CHECKPOINT_EVENTS`, … events.
     checkpoints: Vec<Arc<World>>,
     world: World,
-    /// The cluster at the frontier, while the playhead is elsewhere.
+    /// Cluster state at the frontier, saved when the playhead moves away from it.
     latest: Option<Arc<World>>,
     frontier: u64,
     frontier_time: Time,
     marks: Chunked<Mark>,
-    /// Kept only for those who asked for it.
+    /// Present only if requested with `with_event_index`.
     outline: Option<Outline>,
 }
 
 impl Run {
-    /// A run that nobody has touched, at its beginning.
+    /// Creates a run without user actions, with the playhead at the start.
     pub fn new(scenario: Arc<Scenario>, seed: u64) -> Run {
         Run::replay(scenario, seed, Vec::new())
     }
 
-    /// A run with these actions, at its beginning. Each happens when the run gets
-    /// to its number; one that does not come after the one before it is left out.
+    /// Creates a run that performs each of `actions` at its event index, with the playhead at the
+    /// start.
+    ///
+    /// An action is dropped unless its index is greater than those of all preceding actions.
     pub fn replay(scenario: Arc<Scenario>, seed: u64, mut actions: Vec<RunAction>) -> Run {
         let mut next = 0;
         actions.retain(|action| {
@@ -128,14 +148,16 @@ impl Run {
         }
     }
 
-    /// Another run like this one. A function of its own, so that whoever forks runs does
-    /// not compile copies of all that a run is made of.
+    /// Returns an independent copy of the run.
+    ///
+    /// Equivalent to `clone`, but compiled once here, so that calling crates do not instantiate the
+    /// clone code for the whole simulator.
     #[must_use]
     pub fn fork(&self) -> Run {
         self.clone()
     }
 
-    /// Keeps an outline of every event from the beginning on.
+    /// Enables the [`EventIndex`]. Call this before simulating any event.
     #[must_use]
     pub fn with_outline(mut self) -> Run {
         debug_assert_eq!(self.frontier, 0, "an outline has no gaps");
@@ -143,68 +165,68 @@ impl Run {
         self
     }
 
-    /// The outline of all events so far, when it was asked for.
+    /// Returns the index of all events simulated so far, if it is enabled.
     pub fn outline(&self) -> Option<&Outline> {
         self.outline.as_ref()
     }
 
-    /// The scenario.
+    /// Returns the scenario.
     pub fn scenario(&self) -> &Arc<Scenario> {
         &self.scenario
     }
 
-    /// The seed.
+    /// Returns the seed.
     pub fn seed(&self) -> u64 {
         self.seed
     }
 
-    /// What the reader did.
+    /// Returns the user's actions, in order.
     pub fn actions(&self) -> &[RunAction] {
         &self.actions
     }
 
-    /// The cluster after everything that has been simulated so far.
+    /// Returns the cluster state at the frontier.
     pub fn latest(&self) -> &World {
         self.latest.as_deref().unwrap_or(&self.world)
     }
 
-    /// The cluster at the playhead.
+    /// Returns the cluster state at the playhead.
     pub fn world(&self) -> &World {
         &self.world
     }
 
-    /// How many events lie before the playhead.
+    /// Returns the number of events before the playhead.
     pub fn moment(&self) -> u64 {
         self.world.events()
     }
 
-    /// How many events have been simulated so far.
+    /// Returns the number of events simulated so far.
     pub fn frontier(&self) -> u64 {
         self.frontier
     }
 
-    /// The time of the last event that has been simulated.
+    /// Returns the time of the last simulated event.
     pub fn frontier_time(&self) -> Time {
         self.frontier_time
     }
 
-    /// The interesting events so far, in order.
+    /// Returns the marks recorded so far, in order.
     pub fn marks(&self) -> impl DoubleEndedIterator<Item = &Mark> {
         self.marks.iter()
     }
 
-    /// The same without the first ones, so many.
+    /// Returns the marks from `index` onwards.
     pub fn marks_from(&self, place: usize) -> impl Iterator<Item = &Mark> {
         self.marks.iter_from(place)
     }
 
-    /// When the next event will happen, an action of the reader included.
+    /// Returns the time of the next event, which may be a user action, or `None` if there is none.
     pub fn next_time(&self) -> Option<Time> {
         let action = self.next_action().map(|action| action.time);
         action.or_else(|| self.world.next_time())
     }
 
-    /// Moves the playhead over the next event.
+    /// Advances the playhead by one event and returns that event, or `None` if there is none.
     pub fn step_forward(&mut self) -> Option<&Event> {
         let violations = self.world.violations().len();
         let caption = self.world.caption().map(|caption| caption.number);
@@ -251,8 +273,8 @@ impl Run {
         self.step_forward()
     }
 
-    /// Moves the playhead to the moment after this many events, simulating what
-    /// has not been simulated yet. Stops earlier when the run does.
+    /// Moves the playhead to just after the first `moment` events, simulating them if necessary.
+    /// Stops early if the run ends.
     pub fn seek(&mut self, moment: u64) {
         let place = (moment / CHECKPOINT_EVENTS) as usize;
         let place = place.min(self.checkpoints.len() - 1);
@@ -263,7 +285,7 @@ impl Run {
         while self.moment() < moment && self.step_forward().is_some() {}
     }
 
-    /// Moves the playhead to the last moment at or before this time.
+    /// Moves the playhead to just after the last event at or before `time`.
     pub fn seek_time(&mut self, time: Time) {
         if time < self.world.now() || self.moment() < self.frontier {
             let after = self
@@ -278,7 +300,7 @@ impl Run {
         while self.next_event_by(time).is_some() {}
     }
 
-    /// Moves the playhead to a checkpoint, and keeps the end of the run.
+    /// Restores the checkpoint at `index`. Saves the current state first if it is the frontier.
     fn stand_at(&mut self, place: usize) {
         let checkpoint = World::clone(&self.checkpoints[place]);
         let left = std::mem::replace(&mut self.world, checkpoint);
@@ -287,8 +309,9 @@ impl Run {
         }
     }
 
-    /// The reader does something at the playhead, at this time. What came after
-    /// this moment is forgotten: from here on the run is another one.
+    /// Performs a user action at the playhead and discards all later events.
+    ///
+    /// `at` is clamped between the current time and the time of the next event.
     pub fn act(&mut self, at: Time, action: Action) -> Option<&Event> {
         self.forget_future();
         let latest = self.world.next_time().unwrap_or(at);
@@ -301,8 +324,8 @@ impl Run {
         self.step_forward()
     }
 
-    /// Takes the reader's last action before the playhead out of the run, and goes to the
-    /// moment before it.
+    /// Removes and returns the last user action before the playhead. Rewinds to just before that
+    /// action and discards all later events.
     pub fn take_back(&mut self) -> Option<RunAction> {
         let moment = self.moment();
         let mut before = self.actions.iter().rev();
@@ -312,7 +335,7 @@ impl Run {
         Some(last)
     }
 
-    /// Forgets what came after the playhead: the reader's actions, too.
+    /// Discards everything after the playhead, including user actions.
     pub(crate) fn forget_future(&mut self) {
         let moment = self.moment();
         self.actions.retain(|action| action.number < moment);
@@ -329,13 +352,14 @@ impl Run {
         self.frontier_time = self.world.now();
     }
 
-    /// The cluster after this many events, of those that were simulated. The
-    /// playhead stays where it is.
+    /// Returns the cluster state after `moment` events, clamped to the frontier. Does not move the
+    /// playhead.
     pub fn world_at(&self, moment: u64) -> World {
         self.walk(moment).world().clone()
     }
 
-    /// What happened in this event, when it was simulated.
+    /// Replays and returns the event with index `number`, or `None` if it has not been simulated
+    /// yet.
     pub fn event_at(&self, number: u64) -> Option<Event> {
         if number >= self.frontier {
             return None;
@@ -352,7 +376,7 @@ impl Run {
         self.actions.get(place).filter(|a| a.number == moment)
     }
 
-    /// Notes down what was interesting about the latest event.
+    /// Records marks for the latest event.
     fn mark(&mut self, violations_before: usize, caption_before: Option<u32>) {
         let Some(event) = self.world.last_event() else {
             return;

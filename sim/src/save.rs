@@ -1,8 +1,8 @@
-//! Saving what a reader did: as a scenario that anybody can run, and as a Rust test.
+//! Exports a run, including the user's actions, as a scenario file or a Rust test.
 //!
-//! An action of a reader is anchored to an event, a step of a scenario to a time.
-//! These are the same unless something else happens at the same instant, and
-//! whether they are is tried and said.
+//! A user action is anchored to an event index, whereas a scenario step is anchored to a time. The
+//! two can diverge if other events happen at the same instant, so the exported scenario is replayed
+//! and any divergence is reported.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -12,17 +12,18 @@ use raftworks_core::Time;
 use crate::run::Run;
 use crate::scenario::{Judge, Order, Scenario, Step, When};
 
-/// A run as a scenario.
+/// A run exported as scenario text.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Saved {
-    /// The scenario's text.
+    /// The scenario source.
     pub text: String,
-    /// The first event that is another one when the text is run, if one is.
+    /// Index of the first event at which the exported scenario diverges from the run, if any.
     pub differs_at: Option<u64>,
 }
 
-/// The scenario of a run with its seed, and the reader's actions as steps: what the
-/// scenario asked for stands where it did.
+/// Returns the run's scenario with the run's seed and with the user's actions added as steps.
+///
+/// An action that responds to an `invite` step replaces that step.
 pub fn with_actions(run: &Run) -> Scenario {
     let mut scenario = Scenario::clone(run.scenario());
     scenario.seed = run.seed();
@@ -55,14 +56,14 @@ pub fn with_actions(run: &Run) -> Scenario {
     scenario
 }
 
-/// The same run, at its beginning.
+/// Returns a copy of `run` with nothing simulated yet.
 fn played(run: &Run) -> Run {
     let scenario = Arc::clone(run.scenario());
     Run::replay(scenario, run.seed(), run.actions().to_vec())
 }
 
-/// A run as a scenario ([`with_actions`]). What is expected and does not come out in
-/// this run is kept as a comment.
+/// Exports `run` as scenario text (see [`with_actions`]). Expectations that fail in this run become
+/// comments.
 pub fn as_scenario(run: &Run) -> Saved {
     let mut scenario = with_actions(run);
     let verdicts = verdicts(run);
@@ -98,9 +99,10 @@ pub fn as_scenario(run: &Run) -> Saved {
     Saved { text, differs_at }
 }
 
-/// A run as a Rust test with this name, which is made a proper one. It compiles
-/// against `raftworks-sim`, and asserts the digest, what is violated, and what
-/// becomes of each expectation.
+/// Exports `run` as the source of a Rust test, with a function name derived from `name`.
+///
+/// The test depends only on `raftworks-sim`. It asserts the digest, the violated properties and the
+/// result of each expectation.
 pub fn as_test(run: &Run, name: &str) -> String {
     let mut played = played(run);
     let until = end_of(run);
@@ -159,7 +161,7 @@ pub fn as_test(run: &Run, name: &str) -> String {
     )
 }
 
-/// A number as one writes it in Rust.
+/// Formats `number` as a Rust literal with `_` separators.
 fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let groups: Vec<&str> = digits
@@ -171,13 +173,13 @@ fn grouped(number: u64) -> String {
     groups.join("_")
 }
 
-/// A run ends where its scenario does, or with the reader's last action.
+/// Returns the scenario's end time or the time of the last user action, whichever is later.
 fn end_of(run: &Run) -> Time {
     let last = run.actions().last().map_or(Time(0), |action| action.time);
     run.scenario().until.max(last)
 }
 
-/// What becomes of each expectation.
+/// Returns whether each expectation passes.
 fn verdicts(run: &Run) -> Vec<bool> {
     let until = end_of(run);
     let mut run = played(run);
@@ -190,7 +192,7 @@ fn verdicts(run: &Run) -> Vec<bool> {
     verdicts.map(|verdict| verdict.holds).collect()
 }
 
-/// The first event that is not the same in a run and in a scenario.
+/// Returns the index of the first event at which `scenario` diverges from `run`.
 fn first_difference(run: &Run, scenario: &Scenario) -> Option<u64> {
     let until = end_of(run);
     let mut one = played(run);
@@ -210,7 +212,7 @@ fn first_difference(run: &Run, scenario: &Scenario) -> Option<u64> {
     }
 }
 
-/// A name that Rust accepts: small letters, digits and underscores.
+/// Converts `name` to a valid `snake_case` identifier.
 fn proper(name: &str) -> String {
     let mut proper = String::new();
     for c in name.chars().take(80) {
@@ -221,7 +223,7 @@ fn proper(name: &str) -> String {
         }
     }
     let proper = proper.trim_end_matches('_');
-    // No word of the language begins like this.
+    // The prefix avoids keywords and a leading digit.
     match proper {
         "" => "run_saved".to_owned(),
         name => format!("run_{name}"),

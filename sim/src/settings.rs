@@ -1,4 +1,15 @@
-//! What a cluster is made of before anything happens to it.
+//! Cluster settings: size, initial members, timeouts, latencies and Raft options.
+//!
+//! [`ClusterSettings`] describes a cluster at time zero. A [`Setting`] changes one option or
+//! timeout, either before a run or during it.
+//!
+//! ```
+//! use raftworks_sim::{ClusterSettings, Setting};
+//!
+//! let mut settings = ClusterSettings::default();
+//! settings.set(Setting::PreVote(true));
+//! assert_eq!(settings.changed_options(), [Setting::PreVote(true)]);
+//! ```
 
 mod own;
 
@@ -11,31 +22,31 @@ use crate::workload::ClientSettings;
 
 pub use own::{Own, Pace};
 
-/// The most servers that a scenario may ask for.
+/// The maximum number of servers in a scenario.
 pub const MAX_SERVERS: u64 = 100;
 
-/// A span of time that is drawn anew each time, in microseconds.
+/// A probability distribution of delays, in microseconds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Span {
-    /// The shortest; of a log-normal one, most are longer.
+    /// The lower bound. For a log-normal distribution, about one sample in six is shorter.
     pub min_us: u64,
-    /// The longest; of a log-normal one, most are shorter.
+    /// The upper bound. For a log-normal distribution, about one sample in six is longer.
     pub max_us: u64,
-    /// How it is drawn.
+    /// The shape of the distribution.
     pub shape: Distribution,
 }
 
-/// How a span is drawn.
+/// The shape of a [`DelayDistribution`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Distribution {
-    /// Each time between the two is as likely as the others.
+    /// All delays between the bounds are equally likely.
     Uniform,
-    /// Two draws in three lie between the two; one in six above, some far above.
+    /// Two thirds of the samples lie between the bounds, and one sixth in a long tail above them.
     LogNormal,
 }
 
 impl Span {
-    /// Always the same span.
+    /// Creates a constant delay.
     pub const fn exactly(us: u64) -> Span {
         Span {
             min_us: us,
@@ -44,7 +55,7 @@ impl Span {
         }
     }
 
-    /// A span between the two, both included.
+    /// Creates a uniform distribution over `min_us..=max_us`.
     pub const fn between(min_us: u64, max_us: u64) -> Span {
         Span {
             min_us,
@@ -53,7 +64,7 @@ impl Span {
         }
     }
 
-    /// A log-normal span of which two draws in three lie between the two.
+    /// Creates a log-normal distribution with two thirds of its samples between the bounds.
     pub const fn around(min_us: u64, max_us: u64) -> Span {
         Span {
             min_us,
@@ -63,32 +74,36 @@ impl Span {
     }
 }
 
-/// A server whose disk is not empty at the start.
+/// The log that a server has on disk at time zero.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct InitialLog {
     /// The server.
     pub server: ServerId,
-    /// The terms of its entries, from index 1 on.
+    /// The term of each entry, starting at index 1.
     pub terms: Vec<Term>,
-    /// Its current term, when that is higher than its last entry's.
+    /// The server's current term, if it is higher than the term of the last entry.
     pub term: Option<Term>,
 }
 
-/// Who takes part in the cluster at the start.
+/// The members of a configuration, before validation.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct MemberSettings {
-    /// Those who vote, witnesses included.
+    /// The voters, including witnesses.
     pub voters: Vec<ServerId>,
-    /// Those who receive the log without a vote.
+    /// The learners, which receive the log but do not vote.
     pub learners: Vec<ServerId>,
-    /// The voters that keep no commands.
+    /// The witnesses: voters that store no commands.
     pub witnesses: Vec<ServerId>,
-    /// Quorums of other sizes than a majority.
+    /// The quorum sizes, or `None` for majorities.
     pub quorums: Option<Quorums>,
 }
 
 impl MemberSettings {
-    /// The members, if they make a configuration.
+    /// Builds the validated [`Members`].
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the servers and quorum sizes do not form a valid configuration.
     pub fn build(&self) -> Result<Members, ConfigurationError> {
         let members = Members::new(self.voters.clone())?
             .with_learners(self.learners.clone())?
@@ -100,54 +115,54 @@ impl MemberSettings {
     }
 }
 
-/// The options of Raft.
+/// Raft extensions and tuning options for a cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
-// Each of these is on or off, whatever the others are.
+// The flags are independent of each other.
 #[allow(clippy::struct_excessive_bools)]
 pub struct Options {
-    /// Ask before starting an election (dissertation 9.6).
+    /// Whether servers run a pre-vote before each election (dissertation §9.6).
     pub pre_vote: bool,
-    /// A leader without a quorum steps down (dissertation 6.2).
+    /// Whether a leader steps down when it loses contact with a quorum (dissertation §6.2).
     pub check_quorum: bool,
-    /// A leader whose disk does not write steps down.
+    /// Whether a leader steps down when its disk stops completing writes.
     pub check_disk: bool,
-    /// Votes are refused while a leader is alive (dissertation 4.2.3).
+    /// Whether servers refuse votes while they have a live leader (dissertation §4.2.3).
     pub stickiness: bool,
-    /// New voters must have caught up as learners (dissertation 4.2.1).
+    /// Whether new voters must first catch up as learners (dissertation §4.2.1).
     pub catch_up: bool,
-    /// Leases, and how much clocks may drift, in parts per million
-    /// (dissertation 6.4.1).
+    /// The maximum clock drift assumed by lease reads, in parts per million, or `None` to disable
+    /// leases (dissertation §6.4.1).
     pub lease_drift_ppm: Option<u32>,
-    /// How long candidates wait.
+    /// The backoff strategy for candidates' election timeouts.
     pub backoff: Backoff,
-    /// The most entries in one message.
+    /// The maximum number of entries per message.
     pub batch: u64,
-    /// The most messages with entries that a follower leaves unanswered.
+    /// The maximum number of unacknowledged messages with entries, per follower.
     pub window: u32,
-    /// A server takes a snapshot when it applied so many entries since the last.
+    /// The number of applied entries between automatic snapshots, or `None` to disable them.
     pub snapshot_every: Option<u64>,
-    /// How many entries stay in the log behind a snapshot.
+    /// The number of entries to keep in the log although a snapshot covers them.
     pub trailing: u64,
-    /// The most bytes of a snapshot in one message.
+    /// The maximum size of a snapshot chunk, in bytes.
     pub chunk_bytes: u64,
-    /// The servers that are preferred as leaders, and how much.
+    /// Election priorities. Servers with a higher priority are preferred as leaders.
     pub priorities: Vec<(ServerId, u64)>,
-    /// How long a read may wait before it is refused, in microseconds; the
-    /// longest election timeout, if nothing is said.
+    /// The time after which a pending read is refused, in microseconds. Defaults to the maximum
+    /// election timeout.
     pub read_timeout_us: Option<u64>,
-    /// Bounds that differ from the core's own.
+    /// Overrides of the default resource limits.
     pub limits: Vec<(Limit, u64)>,
-    /// How long state machines take.
+    /// The latency of the state machines.
     pub pace: Pace,
-    /// What single servers have for themselves.
+    /// Per-server overrides of cluster-wide settings.
     pub own: Vec<(ServerId, Own)>,
-    /// The rules that do not hold: with any, this is not Raft.
+    /// The enabled Raft rules. With any rule disabled, the algorithm is no longer Raft.
     pub rules: Rules,
-    /// What protects the messages between servers.
+    /// The transport protection for messages between servers.
     pub protection: Protection,
 }
 
-/// A bound of the core; what goes beyond it is refused or waits.
+/// A per-server resource limit. Work that exceeds it is refused or delayed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Limit {
     /// [`Config::max_command_bytes`].
@@ -170,12 +185,12 @@ pub enum Limit {
     SnapshotBytes,
     /// [`Config::max_snapshot_parts_in_flight`].
     SnapshotParts,
-    /// The most messages that a server takes from each other one in a second. The rest is
-    /// thrown away before it costs time.
+    /// The maximum number of messages per second accepted from each peer. Excess messages are
+    /// dropped before they consume processing time.
     MessagesPerSecond,
 }
 
-/// All of them.
+/// All resource limits.
 pub const LIMITS: [Limit; 11] = [
     Limit::CommandBytes,
     Limit::MessageBytes,
@@ -191,7 +206,7 @@ pub const LIMITS: [Limit; 11] = [
 ];
 
 impl Limit {
-    /// What it is in a server's settings.
+    /// Returns the value of this limit in `config`.
     pub fn of(self, config: &Config) -> u64 {
         match self {
             Limit::CommandBytes => config.max_command_bytes,
@@ -204,7 +219,8 @@ impl Limit {
             Limit::Snapshots => config.max_snapshots_in_flight.into(),
             Limit::SnapshotBytes => config.max_snapshot_bytes,
             Limit::SnapshotParts => config.max_snapshot_parts_in_flight.into(),
-            // It is kept before a message reaches the core. No link carries more.
+            // The simulator enforces this limit, not the core. The default is effectively
+            // unlimited.
             Limit::MessagesPerSecond => 1_000_000,
         }
     }
@@ -231,7 +247,7 @@ impl Limit {
 }
 
 impl Default for Options {
-    /// Plain Raft, as in the paper.
+    /// Returns the options for basic Raft, as described in the paper.
     fn default() -> Self {
         Options {
             pre_vote: false,
@@ -257,57 +273,57 @@ impl Default for Options {
     }
 }
 
-/// One option, or a timer, with the value that it gets.
+/// A new value for one option or timeout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Setting {
-    /// [`Options::pre_vote`].
+    /// Sets [`Options::pre_vote`].
     PreVote(bool),
-    /// [`Options::check_quorum`].
+    /// Sets [`Options::check_quorum`].
     CheckQuorum(bool),
-    /// [`Options::check_disk`].
+    /// Sets [`Options::check_disk`].
     CheckDisk(bool),
-    /// [`Options::stickiness`].
+    /// Sets [`Options::stickiness`].
     Stickiness(bool),
-    /// [`Options::catch_up`].
+    /// Sets [`Options::catch_up`].
     CatchUp(bool),
-    /// [`Options::lease_drift_ppm`].
+    /// Sets [`Options::lease_drift_ppm`].
     Lease(Option<u32>),
-    /// [`Options::backoff`].
+    /// Sets [`Options::backoff`].
     Backoff(Backoff),
-    /// [`Options::batch`].
+    /// Sets [`Options::batch`].
     Batch(u64),
-    /// [`Options::window`].
+    /// Sets [`Options::window`].
     Window(u32),
-    /// [`Options::snapshot_every`].
+    /// Sets [`Options::snapshot_every`].
     Snapshots(Option<u64>),
-    /// [`Options::trailing`].
+    /// Sets [`Options::trailing`].
     Trailing(u64),
-    /// [`Options::chunk_bytes`].
+    /// Sets [`Options::chunk_bytes`].
     Chunk(u64),
-    /// One of [`Options::priorities`].
+    /// Sets one server's entry in [`Options::priorities`].
     Priority(ServerId, u64),
-    /// [`Options::read_timeout_us`].
+    /// Sets [`Options::read_timeout_us`].
     ReadTimeout(u64),
-    /// One of [`Options::limits`].
+    /// Sets one of [`Options::limits`].
     Limit(Limit, u64),
-    /// [`Pace::apply_us`] of [`Options::pace`].
+    /// Sets [`ApplyLatency::apply_us`] for all servers.
     Apply(u64),
-    /// [`Pace::load_us`] of [`Options::pace`].
+    /// Sets [`ApplyLatency::load_us`] for all servers.
     Load(u64),
-    /// One of [`Options::own`].
+    /// Sets one of [`Options::overrides`].
     Own(ServerId, Own),
-    /// Whether one of [`Options::rules`] holds.
+    /// Enables (`true`) or disables one of [`Options::rules`].
     Rule(Rule, bool),
-    /// [`Options::protection`].
+    /// Sets [`Options::protection`].
     Protection(Protection),
-    /// [`ClusterSettings::election_timeout`].
+    /// Sets [`ClusterSettings::election_timeout`].
     ElectionTimeout(Span),
-    /// [`ClusterSettings::heartbeat_us`].
+    /// Sets [`ClusterSettings::heartbeat_us`].
     Heartbeat(u64),
 }
 
 impl ClusterSettings {
-    /// Gives an option its value.
+    /// Applies `setting`, replacing its previous value.
     pub fn set(&mut self, setting: Setting) {
         let options = &mut self.options;
         match setting {
@@ -351,8 +367,8 @@ impl ClusterSettings {
         }
     }
 
-    /// The options that differ from plain Raft, and the rules that do not hold.
-    /// Timers are not among them.
+    /// Returns the options that differ from their defaults, followed by the disabled rules.
+    /// Excludes the cluster-wide election timeout and heartbeat interval.
     pub fn changed_options(&self) -> Vec<Setting> {
         let plain = ClusterSettings::default().all_options();
         let mut changed = self.all_options();
@@ -362,7 +378,7 @@ impl ClusterSettings {
         changed
     }
 
-    /// All options, with those bounds that were moved.
+    /// Returns the current value of every option. Limits are included only if overridden.
     pub fn all_options(&self) -> Vec<Setting> {
         let now = &self.options;
         let mut all = vec![
@@ -392,19 +408,19 @@ impl ClusterSettings {
         all
     }
 
-    /// The bound that an option has moved, if one has.
+    /// Returns the value of `limit` if it has been overridden.
     pub fn moved_limit(&self, limit: Limit) -> Option<u64> {
         let mut moved = self.options.limits.iter();
         let (_, most) = moved.find(|(other, _)| *other == limit)?;
         Some(*most)
     }
 
-    /// The settings of one server's core.
+    /// Returns the Raft [`Config`] for a server, with its overrides applied.
     pub fn config_of(&self, id: ServerId) -> Config {
         self.of_server(id).0
     }
 
-    /// How long the state machine of one server takes.
+    /// Returns the state machine latency for a server, with its overrides applied.
     pub fn pace_of(&self, id: ServerId) -> Pace {
         self.of_server(id).1
     }
@@ -421,7 +437,7 @@ impl ClusterSettings {
             pre_vote: options.pre_vote,
             check_quorum: options.check_quorum,
             check_disk: options.check_disk,
-            // A lease rests on it.
+            // Leases are safe only with leader stickiness.
             leader_stickiness: options.stickiness || options.lease_drift_ppm.is_some(),
             priority: priority.map_or(0, |(_, priority)| *priority),
             lease_reads: options.lease_drift_ppm.is_some(),
@@ -431,7 +447,8 @@ impl ClusterSettings {
             max_messages_in_flight: options.window,
             trailing_entries: options.trailing,
             snapshot_chunk_bytes: options.chunk_bytes,
-            // Shorter than the patience of clients, so that they hear of it.
+            // The default is shorter than the clients' request timeout, so that they receive the
+            // refusal.
             read_timeout_us: options
                 .read_timeout_us
                 .unwrap_or(self.election_timeout.max_us)
@@ -449,34 +466,35 @@ impl ClusterSettings {
     }
 }
 
-/// A cluster at time zero.
+/// The description of a cluster at time zero.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ClusterSettings {
-    /// How many servers there are; their ids are 1, 2, 3, …
+    /// The number of servers. Their IDs are consecutive, starting at 1.
     pub servers: u64,
-    /// Who takes part at the start; all of them as voters, if nothing is said.
+    /// The initial members, or `None` to make every server a voter.
     pub members: Option<MemberSettings>,
-    /// The options of Raft.
+    /// The Raft options.
     pub options: Options,
-    /// The election timeout.
+    /// The range from which election timeouts are chosen.
     pub election_timeout: Span,
-    /// How often a leader sends heartbeats, in microseconds.
+    /// The heartbeat interval, in microseconds.
     pub heartbeat_us: u64,
-    /// Every link at the start.
+    /// The initial settings of every link.
     pub link: LinkSettings,
-    /// How long a disk write takes.
+    /// The latency of disk writes.
     pub disk: Span,
-    /// Clients that ask by themselves.
+    /// The clients that generate a workload automatically.
     pub clients: Vec<ClientSettings>,
-    /// Disks that are not empty at the start.
+    /// The initial logs of servers that do not start with an empty disk.
     pub logs: Vec<InitialLog>,
-    /// What the clients use, one of [`APPLICATIONS`](crate::world::APPLICATIONS).
+    /// The application that the clients run, if any: one of
+    /// [`APPLICATIONS`](crate::world::APPLICATIONS).
     pub application: Option<&'static str>,
 }
 
 impl Default for ClusterSettings {
-    /// Five servers with the paper's timeouts, a network with a round trip of
-    /// about 20 ms, a quick disk, no faults and no client.
+    /// Returns five servers with the paper's timeouts, a round-trip time of about 20 ms, fast
+    /// disks, no faults and no clients.
     fn default() -> Self {
         ClusterSettings {
             servers: 5,

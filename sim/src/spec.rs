@@ -1,11 +1,11 @@
-//! A small executable specification: the actions of Raft as guards over what anybody
-//! can see of a server, in the manner of the TLA+ specification that the paper's
-//! author published. Every step that a server takes must be one that they allow.
+//! Refinement check against a small executable specification of Raft.
 //!
-//! It is off unless it is asked for ([`World::set_refinement`]), since it looks at whole
-//! logs. It knows nothing of how the core works: one event may be several actions
-//! (a message raises the term, then a vote is given), and each part of the change must
-//! have its reason in the event.
+//! The specification expresses Raft's actions as guards over a server's observable state, in the
+//! style of Ongaro's TLA+ specification. It knows nothing about the implementation. One event may
+//! combine several actions, such as adopting a higher term and then granting a vote, and the event
+//! must justify each part of the state change.
+//!
+//! The check examines entire logs, so it is off unless enabled with [`World::set_refinement`].
 
 mod guards;
 
@@ -18,38 +18,41 @@ use crate::flight::{Address, Packet};
 use crate::host::Host;
 use crate::world::World;
 
-/// The most departures that are kept.
+/// Maximum number of violations to retain.
 const MAX_DEPARTURES: usize = 10;
 
-/// A step that the specification does not allow.
+/// A state change that the specification does not allow.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Departure {
-    /// The event.
+    /// Index of the event that caused the change.
     pub event: u64,
-    /// The server.
+    /// Server whose state changed.
     pub server: ServerId,
-    /// What changed without its reason.
+    /// Part of the state that changed without justification.
     pub what: Changed,
 }
 
-/// A part of a server's state that changed without its reason.
+/// A change to a server's state that no action of the specification justifies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Changed {
-    /// Something, although the event does not concern the server.
+    /// The state changed in an event that does not involve the server.
     Anything,
-    /// It does not start from what its disk holds.
+    /// The state after a restart does not match the disk.
     Restart,
-    /// The term: neither a higher one arrived (`UpdateTerm`), nor did it time out (`Timeout`).
+    /// The term changed without a message from a higher term (`UpdateTerm`) or a timeout
+    /// (`Timeout`).
     Term,
-    /// The vote: nobody asked who may have it (`HandleRequestVoteRequest`).
+    /// The vote changed without a request from an eligible candidate (`HandleRequestVoteRequest`).
     Vote,
-    /// The role (`Timeout`, `BecomeLeader`, `UpdateTerm`, a leader that exists).
+    /// The role changed without `Timeout`, `BecomeLeader`, `UpdateTerm` or a message from the
+    /// current leader.
     Role,
-    /// The log (`ClientRequest`, `HandleAppendEntriesRequest`, a snapshot).
+    /// The log changed without `ClientRequest`, `HandleAppendEntriesRequest` or a snapshot.
     Log,
-    /// The commitIndex (`AdvanceCommitIndex`, what a leader says, a snapshot).
+    /// The commit index changed without `AdvanceCommitIndex`, a message from the leader or a
+    /// snapshot.
     Commit,
-    /// What is applied: it is not committed, or went back.
+    /// The last applied index decreased or exceeds the commit index.
     Applied,
 }
 
@@ -79,25 +82,26 @@ impl fmt::Display for Departure {
     }
 }
 
-/// A server as the specification sees it.
+/// Abstract state of one server.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Node {
     up: bool,
     incarnation: u32,
     hard_state: HardState,
     role: Role,
-    /// The terms of its entries, from the first one on.
+    /// Term of each log entry, starting at index 1.
     log: Vec<Term>,
-    /// Up to here a snapshot covers them: they are committed, and in every leader's log.
+    /// Last index covered by a snapshot. Entries up to here are committed and in every leader's
+    /// log.
     base: Index,
     commit: Index,
     applied: Index,
-    /// Who voted for it in its term.
+    /// Servers whose votes it has received in its current term.
     votes: Vec<ServerId>,
 }
 
 impl Node {
-    /// A server now; `before` knows the entries that its log does not have any more.
+    /// Captures the current state of `host`. `before` supplies the terms of compacted entries.
     fn of(host: &Host, before: &[Term]) -> Node {
         let server = host.node();
         let log = server.log();
@@ -137,7 +141,7 @@ impl Node {
     }
 }
 
-/// The specification, beside a run.
+/// Checks each event of a run against the specification.
 #[derive(Clone, Debug)]
 pub(crate) struct Spec {
     nodes: Vec<Node>,
@@ -156,7 +160,7 @@ impl Spec {
         &self.departures
     }
 
-    /// One more event has happened.
+    /// Checks the state changes made by the latest event.
     pub(crate) fn observe(&mut self, world: &World) {
         let Some(event) = world.last_event() else {
             return;
@@ -185,7 +189,7 @@ impl Spec {
     }
 }
 
-/// Whether an event may change a server.
+/// Returns whether an event of this kind may change the state of `server`.
 fn concerns(kind: &EventKind, server: ServerId) -> bool {
     match kind {
         EventKind::Delivered { message, packet } => {

@@ -1,10 +1,8 @@
-//! The replicated state machine: a small key-value store with a session for
-//! each client (dissertation, section 6.3).
+//! The replicated state machine: a key-value store with client sessions (dissertation §6.3).
 //!
-//! A session keeps the answers to a client's commands until the client says
-//! that it has them. A command that is applied again changes nothing and gets
-//! the first answer; and since snapshots hold the sessions, too, that is so on
-//! every server.
+//! A session caches the result of each command until the client acknowledges it. A duplicate
+//! command changes nothing and returns the cached result. Snapshots include the sessions, so every
+//! server detects the same duplicates.
 
 mod image;
 
@@ -15,8 +13,8 @@ use crate::client::ClientId;
 use crate::command::{Change, Command, Outcome};
 use crate::digest::{Digest, finish, mix};
 
-/// The state machine of one server. It lives in memory and is rebuilt from the
-/// log after a restart.
+/// One server's key-value store. It lives in memory and is rebuilt from the snapshot and log after
+/// a restart.
 #[derive(Clone, Debug, Default)]
 pub struct Store {
     values: BTreeMap<Arc<str>, Held>,
@@ -24,15 +22,15 @@ pub struct Store {
     digest: StoreDigest,
 }
 
-/// The value of a key, and what both are in the hash of the state machine.
+/// A value, with the hash that it and its key contribute to the store's digest.
 #[derive(Clone, Debug)]
 struct Held {
     value: Arc<str>,
     hash: u64,
 }
 
-/// A hash of everything in a state machine: the sum of the hashes of its parts, so
-/// that a change costs the same however much there is.
+/// An order-independent hash of a store. It is the wrapping sum of the hashes of all items, so each
+/// update takes constant time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 struct StoreDigest(u64);
 
@@ -46,7 +44,7 @@ impl StoreDigest {
     }
 }
 
-/// What a key with a value is in the hash of a state machine.
+/// Returns the contribution of a key-value pair to the store's digest.
 pub(crate) fn hash_of_value(key: &str, value: &str) -> u64 {
     let mut digest = Digest::new();
     digest.add_text(key);
@@ -67,7 +65,7 @@ fn hash_of_unanswered(client: ClientId, unanswered: u64) -> u64 {
     finish(mix(u64::from(client.0), unanswered))
 }
 
-/// A hash of an answer.
+/// Hashes the result of a command.
 pub(crate) fn hash_of_outcome(outcome: &Outcome) -> u64 {
     let (kind, value) = match outcome {
         Outcome::Done => return 1,
@@ -81,16 +79,17 @@ pub(crate) fn hash_of_outcome(outcome: &Outcome) -> u64 {
     digest.value()
 }
 
-/// What is known of a client.
+/// The deduplication state for one client.
 #[derive(Clone, Debug, Default)]
 struct Session {
-    /// The client has answers to all of its commands before this one.
+    /// The lowest sequence number whose result the client has not acknowledged.
     unanswered: u64,
-    /// The answers to those from there on that were applied, in order.
+    /// The cached results of applied commands from `first_unacked` onwards, sorted by sequence
+    /// number.
     answers: Vec<CachedAnswer>,
 }
 
-/// An answer that is kept, and what it is in the hash of the state machine.
+/// A cached command result, with its contribution to the store's digest.
 #[derive(Clone, Debug)]
 struct CachedAnswer {
     sequence: u64,
@@ -98,18 +97,18 @@ struct CachedAnswer {
     hash: u64,
 }
 
-/// What became of a command when it was applied.
+/// The result of applying a command to the store.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Applied {
-    /// The answer.
+    /// The result to return to the client.
     pub outcome: Outcome,
-    /// Whether it was a repetition, and therefore changed nothing.
+    /// Whether the command was a duplicate and was therefore not executed.
     pub repeated: bool,
 }
 
 impl Session {
-    /// Forgets what the client needs no more, and finds the answer to this
-    /// command, if it is a repetition.
+    /// Evicts the results that `command` acknowledges, then returns the cached result if the
+    /// command is a duplicate.
     fn recall(&mut self, command: &Command, digest: &mut StoreDigest) -> Option<Outcome> {
         if command.unanswered() > self.unanswered {
             let client = command.client();
@@ -138,7 +137,7 @@ impl Session {
             .partition_point(|cached| cached.sequence < sequence)
     }
 
-    /// Keeps an answer of this client's.
+    /// Caches a command's result and updates the digest.
     fn keep(
         &mut self,
         client: ClientId,
@@ -158,7 +157,8 @@ impl Session {
 }
 
 impl Store {
-    /// Applies a command; `once` says whether repetitions are known as such.
+    /// Applies a command. If `deduplicate` is set, duplicates are not executed again. Sequence
+    /// number 0 bypasses the session.
     pub(crate) fn apply(&mut self, command: &Command, once: bool) -> Applied {
         let Store {
             values,
@@ -188,13 +188,13 @@ impl Store {
         }
     }
 
-    /// A hash of everything in it, the sessions included. Equal state machines
-    /// have equal ones, however they came to be.
+    /// Returns a hash of the contents, including sessions. Equal stores have equal digests
+    /// regardless of their history.
     pub fn digest(&self) -> u64 {
         self.digest.0
     }
 
-    /// The value of a key.
+    /// Returns the value of `key`, if it is set.
     pub fn get(&self, key: &str) -> Option<&str> {
         self.values.get(key).map(|held| held.value.as_ref())
     }
@@ -203,13 +203,13 @@ impl Store {
         self.values.get(key).map(|held| Arc::clone(&held.value))
     }
 
-    /// All keys with their values, in order.
+    /// Returns all key-value pairs, sorted by key.
     pub fn values(&self) -> impl Iterator<Item = (&str, &str)> {
         let values = self.values.iter();
         values.map(|(key, held)| (key.as_ref(), held.value.as_ref()))
     }
 
-    /// The latest command applied for each client.
+    /// Returns the highest applied sequence number of each client.
     pub fn sessions(&self) -> impl Iterator<Item = (ClientId, u64)> + '_ {
         self.sessions.iter().map(|(&client, session)| {
             let last = session.answers.last().map(|cached| cached.sequence);
@@ -217,7 +217,7 @@ impl Store {
         })
     }
 
-    /// The answers that are kept for a client, with the numbers of its commands.
+    /// Returns a client's cached results with their sequence numbers.
     pub fn answers(&self, client: ClientId) -> impl Iterator<Item = (u64, &Outcome)> {
         let session = self.sessions.get(&client);
         let answers = session.map_or(&[][..], |session| &session.answers);
@@ -318,7 +318,7 @@ mod tests {
     #[test]
     fn a_repetition_gets_the_first_answer_and_changes_nothing() {
         let mut store = Store::default();
-        // Two commands are under way at once; the second arrives first.
+        // Two commands are in flight at once, and the later one is applied first.
         store.apply(&Command::new(C1, 1, "x", "1"), true);
         assert_eq!(
             store.apply(&swap(3, 2, Some("1"), "3"), true).outcome,
@@ -333,7 +333,7 @@ mod tests {
         let again = store.apply(&swap(3, 2, Some("1"), "3"), true);
         assert_eq!((again.outcome, again.repeated), (Outcome::Done, true));
         assert_eq!(store.answers(C1).count(), 2);
-        // With number 4 the client says that it has the answers to 2 and 3.
+        // Command 4 acknowledges the results of commands 2 and 3.
         assert!(!store.apply(&Command::new(C1, 4, "x", "4"), true).repeated);
         assert_eq!(store.answers(C1).count(), 1);
         for sequence in [1, 2, 3] {
@@ -376,13 +376,12 @@ mod tests {
             (Outcome::Unequal { current }, true)
         );
         for length in 0..image.len() {
-            // What is cut off is noticed, or is a smaller image.
+            // Truncated input must not panic: it is either rejected or decodes as a smaller store.
             let _ = Store::from_image(&image[..length]);
         }
         assert!(Store::from_image(&image[..6]).is_none());
     }
 
-    /// The digest is that of what is in it, however it came to be.
     #[test]
     fn the_digest_depends_on_nothing_but_the_state() {
         let mut store = Store::default();

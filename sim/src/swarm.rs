@@ -1,13 +1,26 @@
-//! A swarm: each seed draws which faults exist and how strong they are, how large
-//! the cluster is, which options of Raft are on, what its clients and its
-//! administrator do. Measured, a fixed profile never finds bugs that random
-//! subsets find quickly: what is absent matters as much as what is there.
+//! Scenario fuzzer based on swarm testing.
 //!
-//! A seed becomes an ordinary scenario, which can be printed, opened in the page and
-//! made smaller. It ends with the liveness phase (`crate::liveness`). This file
-//! runs it; what it is made of is in `cluster` and `faults`, and in `danger` for those
-//! seeds that look for stale reads and broken promises. `futures` draws what happens from
-//! a moment of any run on.
+//! Each seed selects a random subset of the fault types and their intensity, along with the cluster
+//! size, Raft options, client workload and administrative actions. Leaving features out matters as
+//! much as including them: in our measurements, random subsets quickly found bugs that a fixed mix
+//! never did. Some seeds instead generate targeted scenarios for stale leaders or for power outages
+//! during elections.
+//!
+//! A seed expands to an ordinary [`Scenario`], which can be printed, opened in the playground and
+//! shrunk. It ends with a recovery phase that checks liveness. To fuzz from a state of an existing
+//! run, use [`ForkSearch`].
+//!
+//! ```
+//! use raftworks_sim::swarm::{self, Profile};
+//!
+//! let profile = Profile {
+//!     chaos_us: 1_000_000,
+//!     ..Profile::default()
+//! };
+//! let result = swarm::run(7, &profile);
+//! assert!(result.violations.is_empty());
+//! assert_eq!(result.digest, swarm::run(7, &profile).digest);
+//! ```
 
 mod cluster;
 mod danger;
@@ -34,22 +47,22 @@ use crate::proof::Proof;
 use crate::scenario::{Order, Scenario, Step, When};
 use crate::world::World;
 
-/// The most events of one run: many times what the busiest one needs.
+/// Event limit for one run, far above what the busiest run needs.
 const MAX_EVENTS: u64 = 5_000_000;
 
-/// What a swarm is drawn from.
+/// Bounds on the scenarios that the fuzzer generates.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Profile {
-    /// How long faults happen, in virtual microseconds.
+    /// Duration of the fault injection phase, in simulated microseconds.
     pub chaos_us: u64,
-    /// The fewest and the most servers.
+    /// Minimum and maximum cluster size, inclusive.
     pub servers: (u64, u64),
-    /// Whether the members change.
+    /// Whether to generate membership changes.
     pub membership: bool,
 }
 
 impl Default for Profile {
-    /// Ten seconds, one to seven servers, and everything that Raft can do.
+    /// Returns a profile with ten seconds of faults, one to seven servers, and membership changes.
     fn default() -> Self {
         Profile {
             chaos_us: 10_000_000,
@@ -59,31 +72,33 @@ impl Default for Profile {
     }
 }
 
-/// What became of one seed.
+/// The result of running one seed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Outcome {
-    /// The seed.
+    /// The seed of the run.
     pub seed: u64,
-    /// How many events happened.
+    /// Number of events simulated.
     pub events: u64,
-    /// When the last one happened.
+    /// Time of the last event.
     pub time: Time,
-    /// The hash of all of them.
+    /// Hash of all events.
     pub digest: Digest,
-    /// The safety properties that failed. The run ends with the first that is wanted.
+    /// Safety violations. The run stops at the first one, or at the first of the target property if
+    /// one was given.
     pub violations: Vec<Violation>,
-    /// Why the run was stopped, if it was.
+    /// The reason that the run was aborted, if it was.
     pub finding: Option<Finding>,
-    /// Who signed two things that cannot both be true, where messages are signed.
+    /// Proofs of equivocation, if messages are signed.
     pub proofs: Vec<Proof>,
-    /// Whether the healed core recovered; `None` when the run did not get there.
+    /// Result of the liveness check, or `None` if the run ended before there was one.
     pub liveness: Option<Verdict>,
-    /// What the run exercised.
+    /// Coverage counters of the run.
     pub coverage: Coverage,
 }
 
 impl Outcome {
-    /// Nothing failed, nobody was convicted, and the run came to its end.
+    /// Returns whether the run passed: no violation, abort or equivocation, and a successful
+    /// recovery.
     pub fn is_good(&self) -> bool {
         let recovered = self.liveness.as_ref().is_some_and(Verdict::holds);
         let failed = !self.violations.is_empty() || self.finding.is_some();
@@ -91,7 +106,7 @@ impl Outcome {
     }
 }
 
-/// The scenario that a seed draws.
+/// Generates the scenario for `seed`.
 pub fn scenario(seed: u64, profile: &Profile) -> Scenario {
     let dice = Dice::new(seed);
     let mut cluster = cluster::draw(dice, profile);
@@ -105,7 +120,8 @@ pub fn scenario(seed: u64, profile: &Profile) -> Scenario {
         (chaos_us, Vec::new(), steps)
     } else {
         cluster::make_uneven(dice, &mut cluster);
-        // Its clients write; what a reader would write besides is for futures.
+        // The workload clients already write. Writes by the user are generated only for fork
+        // searches.
         let possible = |kind| match kind {
             Kind::Member => profile.membership,
             kind => kind != Kind::Write,
@@ -138,18 +154,19 @@ fn step((time_us, action): (u64, Action)) -> Step {
     }
 }
 
-/// Runs what a seed draws.
+/// Generates and runs the scenario for `seed`.
 pub fn run(seed: u64, profile: &Profile) -> Outcome {
     play(Arc::new(scenario(seed, profile)), seed)
 }
 
-/// Runs a scenario until something fails; or until its healed core has recovered
-/// or is late, if it heals one; or else to its end.
+/// Runs `scenario` until the first violation, until its recovery phase passes or fails, or else
+/// until its end time.
 pub fn play(scenario: Arc<Scenario>, seed: u64) -> Outcome {
     play_for(scenario, seed, None)
 }
 
-/// The same, and only this property ends it early.
+/// Runs `scenario` like [`run_scenario`], but if `target` is given, only a violation of that
+/// property stops the run.
 pub fn play_for(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) -> Outcome {
     let until = scenario.until;
     let mut world = World::new(scenario, seed);

@@ -1,5 +1,4 @@
-//! Clients that ask by themselves: how often, for what, and how they behave
-//! when there is no answer.
+//! Client workloads: request rate, mix of operations, key distribution and retry behavior.
 
 use raftworks_core::ServerId;
 
@@ -7,63 +6,62 @@ use crate::client::ReadMode;
 use crate::draw::{Draw, MILLION, Purpose};
 use crate::settings::Span;
 
-/// The most keys that a client asks for by itself.
+/// Maximum number of keys in a client's workload.
 pub const MAX_KEYS: u64 = 100;
 
-/// The share of requests that go to the hot key.
+/// Share of requests that go to the hot key, in parts per million.
 const HOT_PPM: u32 = 900_000;
 
-/// The names of the first keys; those after them are called `k4`, `k5`, …
+/// Names of the first keys. Later keys are named `k4`, `k5` and so on.
 const KEYS: [&str; 3] = ["x", "y", "z"];
 
-/// A client that asks by itself.
+/// Workload of a client that generates its own requests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ClientSettings {
-    /// How long it waits between an answer and its next request; or, when it
-    /// does not wait for answers, between two requests.
+    /// Think time between a response and the next request or, in an open loop, the time between two
+    /// requests.
     pub pause: Span,
-    /// How long it waits for an answer before it asks another server.
+    /// Time to wait for a response before trying another server, in microseconds.
     pub timeout_us: u64,
-    /// The server that it is beside: it asks that one first, and reaches the others only
-    /// where that one does. `None` reaches all of them, whatever is cut.
+    /// Server that the client is colocated with. The client contacts it first and shares its side
+    /// of any partition. With `None`, partitions do not affect the client.
     pub near: Option<ServerId>,
-    /// How many operations it has under way at most, when it does not wait for
-    /// answers: an open loop. `None` is a closed loop with one operation.
+    /// Maximum number of operations in flight for an open-loop client. `None` selects a closed loop
+    /// with one operation at a time.
     pub open: Option<u32>,
-    /// How many keys it asks for.
+    /// Number of distinct keys that the client accesses.
     pub keys: u64,
-    /// How it chooses among them.
+    /// Distribution of operations over the keys.
     pub spread: Spread,
-    /// How many of its operations are reads, in parts per million.
+    /// Share of operations that are reads, in parts per million.
     pub reads_ppm: u32,
-    /// What makes the answers to them current.
+    /// Protocol used for reads.
     pub read_mode: ReadMode,
-    /// How many of its operations are compare-and-sets, in parts per million.
-    /// Those that are neither are writes.
+    /// Share of operations that are compare-and-sets, in parts per million. All remaining
+    /// operations are writes.
     pub cas_ppm: u32,
-    /// Whether it asks again when it gets no answer. If not, it gives up, and
-    /// never knows what became of the operation.
+    /// Whether the client retries after a timeout. If not, it abandons the operation without
+    /// learning the result.
     pub retry: bool,
-    /// How many of its requests it sends twice, in parts per million.
+    /// Share of requests that are sent twice, in parts per million.
     pub duplicate_ppm: u32,
-    /// How many of its operations it gives up before its patience ends, in parts
-    /// per million.
+    /// Share of operations that are abandoned before the request timeout, in parts per million.
     pub abandon_ppm: u32,
 }
 
-/// How a client chooses among keys.
+/// Distribution of a client's operations over its keys.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Spread {
-    /// Each as often as the others.
+    /// All keys are equally likely.
     Uniform,
-    /// The second half as often as the first, the third a third as often, and so on.
+    /// The probability of the n-th key is proportional to 1/n.
     Zipf,
-    /// Nine times in ten the first one.
+    /// The first key gets 90% of the operations.
     Hot,
 }
 
 impl Default for ClientSettings {
-    /// A closed loop of writes to three keys, every 100 to 200 ms.
+    /// Returns a closed loop of writes to three keys, with a think time of 100 to 200 ms.
     fn default() -> Self {
         ClientSettings {
             pause: Span::between(100_000, 200_000),
@@ -82,7 +80,7 @@ impl Default for ClientSettings {
     }
 }
 
-/// What a client does next.
+/// Kind of operation that a client issues next.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Wish {
     Write,
@@ -90,7 +88,8 @@ pub(crate) enum Wish {
     CompareAndSet,
 }
 
-/// What of a client's operation is drawn. The numbers are part of every run.
+/// A random choice made for an operation. The discriminants are RNG keys, so changing them changes
+/// every run.
 #[derive(Clone, Copy)]
 enum About {
     Key = 0,
@@ -100,7 +99,7 @@ enum About {
     Twice = 4,
 }
 
-/// The draws of one operation of one client.
+/// Makes the random choices for one operation of one client.
 #[derive(Clone, Copy)]
 pub(crate) struct Chooser {
     pub(crate) draw: Draw,
@@ -118,7 +117,7 @@ impl Chooser {
         self.draw.between(Purpose::ClientChoice, key, 0, end - 1)
     }
 
-    /// Which key it is about, counted from 0.
+    /// Samples the zero-based index of the key to access.
     pub(crate) fn place(self, settings: &ClientSettings) -> u64 {
         let keys = settings.keys.max(1);
         match settings.spread {
@@ -157,8 +156,7 @@ impl Chooser {
         }
     }
 
-    /// How long after its beginning the client gives it up, if it does so
-    /// before its patience ends.
+    /// Returns the delay after which the client abandons the operation early, if it does.
     pub(crate) fn given_up_after_us(self, settings: &ClientSettings) -> Option<u64> {
         let key = self.key(About::Abandoned, 0);
         let does = self
@@ -167,7 +165,7 @@ impl Chooser {
         does.then(|| self.below(About::AbandonedAfter, settings.timeout_us.max(1)))
     }
 
-    /// Whether the client sends this attempt twice.
+    /// Returns whether the client sends this attempt twice.
     pub(crate) fn sends_twice(self, settings: &ClientSettings, attempt: u32) -> bool {
         let key = self.key(About::Twice, u64::from(attempt));
         self.draw
@@ -175,7 +173,7 @@ impl Chooser {
     }
 }
 
-/// The name of the key at this place.
+/// Returns the name of the key with the given zero-based index.
 pub(crate) fn key_name(place: u64) -> String {
     match KEYS.get(place as usize) {
         Some(name) => (*name).to_owned(),
@@ -183,8 +181,8 @@ pub(crate) fn key_name(place: u64) -> String {
     }
 }
 
-/// What a client writes: a value that no other client writes, so that a
-/// reader can tell whose it is. Client 1 writes `12`, client 2 `12b`.
+/// Returns a value that is unique to the client, so that a read reveals its writer. For example,
+/// client 1 writes `12` and client 2 writes `12b`. Client 0 uses the same values as client 1.
 pub(crate) fn value_of(client: u32, sequence: u64) -> String {
     let mut value = sequence.to_string();
     match client {
@@ -230,7 +228,7 @@ mod tests {
         let even = of(4, Spread::Uniform);
         assert!(even.iter().all(|n| (2_300..2_700).contains(n)), "{even:?}");
         let zipf = of(4, Spread::Zipf);
-        // 1 + 1/2 + 1/3 + 1/4 = 25/12: shares of 48, 24, 16 and 12 in a hundred.
+        // The weights sum to 1 + 1/2 + 1/3 + 1/4 = 25/12, giving shares of 48%, 24%, 16% and 12%.
         for (count, share) in zipf.iter().zip([4_800, 2_400, 1_600, 1_200]) {
             assert!(count.abs_diff(share) < 250, "{zipf:?}");
         }

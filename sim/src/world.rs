@@ -1,10 +1,25 @@
-//! A whole cluster as one value: servers, links, clients, and what is about to
-//! happen. It takes one atomic step at a time and never knows that it is watched.
+//! The state of a simulated cluster and its discrete-event loop.
 //!
-//! This file owns the state and the choice of the next event (by the times in `agenda`). What
-//! happens inside a server is in `drive`, what becomes of messages in `network`, what clients do in `requests`, what servers do for them in
-//! `serve`, what was found out in `found`, what readers and scenarios do in `act` and `admin`, what a scenario says and asks for in `script`, how faults end in `settle`, whom
-//! actions mean in `select`, what an attacker does and what stops it in `attacker`, how servers agree on keys in `handshake`, and what of an event goes into the digest in `fingerprint`.
+//! Each call to [`World::step`] advances virtual time to the earliest pending event and processes
+//! it atomically. Simultaneous events run in a fixed order: scenario steps, disk writes, server
+//! deadlines, messages, then client timers. After each event, the world updates its digest and
+//! checks the safety properties.
+//!
+//! Observing a world never affects it, and a clone continues exactly like the original:
+//!
+//! ```
+//! use std::sync::Arc;
+//! use raftworks_sim::{Scenario, World};
+//!
+//! let scenario = Arc::new(Scenario::parse("servers 3\n").unwrap());
+//! let mut world = World::new(scenario, 42);
+//! let mut fork = world.clone();
+//! for _ in 0..200 {
+//!     world.step();
+//!     fork.step();
+//! }
+//! assert_eq!(world.digest(), fork.digest());
+//! ```
 
 mod act;
 mod admin;
@@ -56,11 +71,11 @@ use crate::spec::Spec;
 use agenda::Agenda;
 use attacker::Wire;
 
-/// A cluster at a moment.
+/// The complete state of a simulated cluster: servers, network, clients and pending events.
 #[derive(Clone, Debug)]
 pub struct World {
     scenario: Arc<Scenario>,
-    /// The scenario's, and what was switched since.
+    /// The scenario's settings, including changes made during the run.
     settings: Arc<ClusterSettings>,
     draw: Draw,
     now: Time,
@@ -77,25 +92,24 @@ pub struct World {
     captions: u32,
     checks: Checks,
     coverage: Coverage,
-    /// The specification that every step must refine, when that is asked for.
+    /// The specification that every step must refine, if refinement checking is enabled.
     spec: Option<Box<Spec>>,
     finding: Option<Finding>,
     calm: Option<Arc<Calm>>,
     event: Event,
-    /// Lists of writes that are done, empty: the next writes need no memory of their own.
+    /// Pool of entry buffers, reused to avoid an allocation per write.
     spare_entries: Vec<Vec<Entry<Command>>>,
-    /// The keys that protect messages, and who else reads, has or changes them; only where
-    /// there is either.
+    /// Key material and attacker state. `None` until protection, a rate limit or an attack needs
+    /// it.
     wire: Option<Box<Wire>>,
-    /// Whether events say what delivered messages carried.
+    /// Whether delivery events include a copy of the message's payload.
     tells_packets: bool,
 }
 
-/// What happens next.
+/// The source of the next event. Simultaneous events run in the order of these variants.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Next {
-    /// The scenario does something. The order of these variants is the order of
-    /// what happens at one instant.
+    /// The scenario's next step.
     Script,
     Host(Due, usize),
     Flight(u32),
@@ -103,7 +117,7 @@ enum Next {
 }
 
 impl World {
-    /// The cluster of a scenario at time zero.
+    /// Creates the scenario's cluster at time zero. All randomness derives from `seed`.
     pub fn new(scenario: Arc<Scenario>, seed: u64) -> World {
         let settings = &scenario.cluster;
         let draw = Draw(seed);
@@ -162,7 +176,7 @@ impl World {
         world
     }
 
-    /// What the scenario asks for before the first event.
+    /// Applies the scenario's link settings, seeds the digest and initializes the timers.
     fn prepare(&mut self) {
         let scenario = Arc::clone(&self.scenario);
         for link in &scenario.links {
@@ -185,14 +199,14 @@ impl World {
         self.agenda.renew(&self.hosts, &self.clients);
     }
 
-    /// From now on events do not say what delivered messages carried. For those who run
-    /// much and read little: it is copied for the event alone.
+    /// Stops copying the payloads of delivered messages into events. Use this to speed up bulk
+    /// runs.
     pub fn leave_packets_out(&mut self) {
         self.tells_packets = false;
     }
 
-    /// The next event, or `None` when the run was stopped with a finding or
-    /// nothing will ever happen again.
+    /// Processes the next event and returns it. Returns `None` if the run was aborted or no event
+    /// is pending.
     pub fn step(&mut self) -> Option<&Event> {
         if self.finding.is_some() {
             return None;
@@ -215,9 +229,10 @@ impl World {
         self.step()
     }
 
-    /// The reader does something at this time, which is neither before the last
-    /// event nor after the next one. If the scenario asked for it, it leaves out its own
-    /// way of doing it, and goes on from here.
+    /// Performs a user action and returns the resulting event.
+    ///
+    /// `at` is clamped to lie between the last event and the next one. If the action fulfills the
+    /// scenario's [`Invitation`], the scenario skips its default action and continues from here.
     pub fn act(&mut self, at: Time, action: Action) -> &Event {
         let latest = self.next_time().unwrap_or(at);
         self.set_now(at.min(latest).max(self.now));
@@ -234,7 +249,9 @@ impl World {
         &self.event
     }
 
-    /// When the next event will happen.
+    /// Returns the time of the next event, or `None` if the run was aborted or no event is pending.
+    ///
+    /// This is a lower bound if the next message is about to be queued at a slow server.
     pub fn next_time(&self) -> Option<Time> {
         if self.finding.is_some() {
             return None;
@@ -247,7 +264,8 @@ impl World {
         }
     }
 
-    /// The same when the next message only comes to a closed door, which is no event.
+    /// Returns the time of the next event, ignoring messages to paused servers. Buffering those is
+    /// not an event.
     fn next_time_without_waiting(&self) -> Option<Time> {
         let flights = self.queue.scheduled();
         let flights = flights.filter(|(slot, _)| !self.comes_to_a_paused_server(*slot));
@@ -261,93 +279,93 @@ impl World {
         next.map(|time| time.max(self.now))
     }
 
-    /// The time of the latest event.
+    /// Returns the current virtual time, which is the time of the last event.
     pub fn now(&self) -> Time {
         self.now
     }
 
-    /// How many events have happened.
+    /// Returns the number of events processed so far.
     pub fn events(&self) -> u64 {
         self.events
     }
 
-    /// The latest event.
+    /// Returns the last event, or `None` before the first one.
     pub fn last_event(&self) -> Option<&Event> {
         (self.events > 0).then_some(&self.event)
     }
 
-    /// The hash of all events so far.
+    /// Returns the hash of all events so far.
     pub fn digest(&self) -> Digest {
         self.digest
     }
 
-    /// The scenario.
+    /// Returns the scenario being run.
     pub fn scenario(&self) -> &Arc<Scenario> {
         &self.scenario
     }
 
-    /// The settings as they are now: the scenario's, and what was switched since.
+    /// Returns the current settings, including changes made during the run.
     pub fn settings(&self) -> &ClusterSettings {
         &self.settings
     }
 
-    /// The seed.
+    /// Returns the seed.
     pub fn seed(&self) -> u64 {
         self.draw.0
     }
 
-    /// All servers' machines, in the order of their ids.
+    /// Returns all hosts, sorted by server ID.
     pub fn hosts(&self) -> &[Host] {
         &self.hosts
     }
 
-    /// A server's machine.
+    /// Returns the host of a server, or `None` if the ID is unknown.
     pub fn host(&self, id: ServerId) -> Option<&Host> {
         self.hosts.get((id.0 as usize).checked_sub(1)?)
     }
 
-    /// The direction of a link between two servers.
+    /// Returns the directed link between two servers, or `None` if they are equal or either is
+    /// unknown.
     pub fn link(&self, from: ServerId, to: ServerId) -> Option<&Link> {
         let known = self.host(from).is_some() && self.host(to).is_some();
         let place = self.link_place(Address::Server(from), Address::Server(to));
         self.links.get(place).filter(|_| known && from != to)
     }
 
-    /// All links, those of clients included, each direction on its own.
+    /// Returns all directed links, including those to and from clients.
     pub fn links(&self) -> impl Iterator<Item = &Link> {
         self.links.iter()
     }
 
-    /// All messages on their way.
+    /// Returns all in-flight messages, in no particular order.
     pub fn flights(&self) -> impl Iterator<Item = &Flight> {
         self.queue.flights()
     }
 
-    /// The message with this name, while it is on its way.
+    /// Returns the message with this ID, if it is in flight.
     pub fn flight(&self, id: MessageId) -> Option<&Flight> {
         self.queue.get(self.queue.find(id)?)
     }
 
-    /// All clients; the first one is the reader.
+    /// Returns all clients. The first one is the user's.
     pub fn clients(&self) -> &[Client] {
         &self.clients
     }
 
-    /// Why the run was stopped, if it was.
+    /// Returns the reason why the run was aborted, if it was.
     pub fn finding(&self) -> Option<&Finding> {
         self.finding.as_ref()
     }
 
-    /// The earliest thing that can happen, and when. Ties at one instant have a
-    /// fixed order.
+    /// Returns the time and source of the earliest pending event.
     fn next(&self) -> Option<(Time, Next)> {
         let script = self.script.next_time();
-        // What an event made due comes before all that a pause has put off.
+        // A scenario step that is due runs before any work that a pause left overdue.
         if script.is_some_and(|time| time <= self.now) {
             return Some((self.now, Next::Script));
         }
         let mut next: Option<(Time, Next)> = None;
-        // Offered in the order of what happens at one instant.
+        // The first candidate wins a tie, so they are considered in priority order.
         let mut offer = |time: Time, what: Next| {
             if next.is_none_or(|(best, _)| time < best) {
                 next = Some((time, what));
@@ -365,11 +383,11 @@ impl World {
         if let Some((time, place)) = self.agenda.first_client() {
             offer(time, Next::Client(place));
         }
-        // What was put off by a pause is due now, and not in the past.
+        // Work that a pause left overdue runs now, not in the past.
         next.map(|(time, what)| (time.max(self.now), what))
     }
 
-    /// Does it. Says whether it made an event.
+    /// Processes `next`. Returns `false` if it only buffered a message, which is not an event.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn perform(&mut self, next: Next) -> bool {
         if let Next::Flight(slot) = next
@@ -388,7 +406,7 @@ impl World {
         true
     }
 
-    /// Renews what this may have changed of what is due.
+    /// Refreshes the cached timers that the last event may have changed.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn renew_agenda(&mut self, done: Next) {
         let end = match done {

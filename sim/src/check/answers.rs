@@ -1,13 +1,12 @@
-//! The witness of linearizability: the committed log is an order of the
-//! operations, and each answer is compared with it as it arrives.
+//! Fast path of the linearizability check: compares each client response with the committed log.
 //!
-//! An answer passes if it is what the log says at its place, and if that place
-//! comes after everything that anybody was told of before the operation began.
-//! If all answers pass, the order of the log explains all of them, which is
-//! what linearizability means: no search is needed. One that does not pass is a
-//! suspicion, since another order may explain it.
+//! The committed log orders all operations, so it is a candidate linearization. A response passes
+//! if it matches the state at its log index, and if that index respects every response that any
+//! client received before the operation began. If all responses pass, the history is linearizable
+//! and no search is needed. A response that fails is only a suspected violation, because a
+//! different order may still explain it.
 //!
-//! The values here are the checks' own: no server's state machine is asked.
+//! The checker computes the expected values itself. It never consults a server's state machine.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,30 +19,29 @@ use crate::client::{Answer, ClientId, Invocation};
 use crate::command::{Change, Command, Outcome};
 use crate::history::{End, History, Moment, TookEffect};
 
-/// What is known of the clients' operations.
+/// Client history, plus a reference key-value store to compare responses with.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Answers {
     pub(super) history: History,
     keys: BTreeMap<Arc<str>, Key>,
-    /// The first command of each client that it had no answer to, by what was
-    /// applied.
+    /// Lowest sequence number that each client still awaits a response to, according to the
+    /// commands applied so far.
     unanswered: Vec<u64>,
-    /// The latest entry of any command that was answered.
+    /// Highest log index of any command whose client has received a response.
     answered: Index,
-    /// Commands that were applied before their clients asked for them, which only
-    /// something very wrong can do.
+    /// Commands that were applied before their clients sent them, which indicates a serious bug.
     early: Vec<(ClientId, u64, TookEffect)>,
 }
 
-/// The most commands that are remembered as applied too early.
+/// Maximum number of prematurely applied commands to retain.
 const MAX_EARLY: usize = 64;
 
-/// What is known of one key.
+/// Version history of one key.
 #[derive(Clone, Debug, Default)]
 struct Key {
-    /// The entries that changed it, in order, and its values after them.
+    /// Index and resulting value of each entry that wrote the key, in log order.
     versions: Chunked<(Index, Arc<str>)>,
-    /// The latest change that anybody was told of.
+    /// Index of the latest version that any client has observed.
     seen: Index,
 }
 
@@ -52,10 +50,10 @@ impl Key {
         self.versions.last().map(|(_, value)| value)
     }
 
-    /// The last change up to this entry.
+    /// Returns the latest version at or before `index`.
     fn version(&self, index: Index) -> Option<&(Index, Arc<str>)> {
         let (mut low, mut high) = (0, self.versions.len());
-        // Mostly it is the last one.
+        // Binary search, starting at the last version because that is the usual result.
         let mut middle = high.saturating_sub(1);
         while low < high {
             if self
@@ -77,31 +75,32 @@ impl Key {
     }
 }
 
-/// What there is to check about an answer.
+/// Guarantee that a response must satisfy.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) enum Promise {
-    /// Nothing: the client wanted whatever there was.
+    /// No guarantee, as for a stale read.
     #[default]
     None,
-    /// A read is current.
+    /// The read returns an up-to-date value.
     Read,
-    /// A command took effect once, in order, and that is what the client was told.
+    /// The command took effect exactly once and in real-time order, and the response reports its
+    /// result.
     Command,
 }
 
-/// What is wrong with an answer.
+/// Errors found in one response.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct Faults {
     pub(super) promise: Promise,
-    /// The command never took effect, or came to something else: I21.
+    /// The command never took effect, or had a different result (I21).
     pub(super) effect: Option<Detail>,
-    /// It took effect before something that was answered before it began: I22.
+    /// The command took effect before another that completed before it began (I22).
     pub(super) order: Option<Detail>,
-    /// The log does not explain the answer: a suspicion about I23.
+    /// The response contradicts the log order, which is a suspected violation of I23.
     pub(super) state: Option<Detail>,
 }
 
-/// One answer that arrived at its client.
+/// A response received by a client, with the real-time constraints on its operation.
 struct Arrival<'a> {
     client: ClientId,
     sequence: u64,
@@ -112,7 +111,7 @@ struct Arrival<'a> {
 }
 
 impl Answers {
-    /// A client asks for something for the first time.
+    /// Records the invocation of an operation and returns its number in the history.
     pub(super) fn begin(&mut self, client: ClientId, invocation: &Invocation, now: Moment) -> u64 {
         let seen = self.keys.get(invocation.key()).map(|key| key.seen);
         let must_see = seen.unwrap_or(Index::ZERO);
@@ -133,7 +132,8 @@ impl Answers {
         Some(found.2.clone())
     }
 
-    /// An entry is applied for the first time.
+    /// Applies a command to the reference store. Called the first time any server applies the
+    /// entry.
     pub(super) fn apply(&mut self, index: Index, command: &Command, at: Moment) {
         if self.is_repetition(command) {
             return;
@@ -171,7 +171,8 @@ impl Answers {
         }
     }
 
-    /// What took effect after this entry never did. Who was told of it remembers that.
+    /// Undoes the effects of all entries after `kept`. Responses that clients have already received
+    /// stay in the history.
     pub(super) fn give_up_after(&mut self, kept: Index) {
         for key in self.keys.values_mut() {
             let stay = key.versions.partition_point(|(at, _)| *at <= kept);
@@ -182,8 +183,8 @@ impl Answers {
         self.history.give_up_after(kept);
     }
 
-    /// Whether this command took effect before, or came after its client had said
-    /// that it needs no answer to it.
+    /// Returns whether the command has already taken effect, or its client no longer awaits a
+    /// response to it.
     fn is_repetition(&mut self, command: &Command) -> bool {
         let (client, sequence) = (command.client(), command.sequence());
         if sequence == 0 {
@@ -204,7 +205,7 @@ impl Answers {
         }
     }
 
-    /// A client has its answer.
+    /// Records a response and checks it against the log.
     pub(super) fn answered(
         &mut self,
         number: u64,
@@ -257,7 +258,7 @@ impl Answers {
         faults
     }
 
-    /// A client was told that its operation has failed. Says what is wrong with that.
+    /// Records a failure response. Returns a violation if the operation has in fact taken effect.
     pub(super) fn failed(&mut self, number: u64, by: ServerId, at: Moment) -> Option<Detail> {
         self.history.end(number, End::Failed { at, by });
         let record = self.history.get(number)?;
@@ -269,7 +270,7 @@ impl Answers {
         })
     }
 
-    /// A client gave up.
+    /// Records that the client abandoned the operation.
     pub(super) fn given_up(&mut self, number: u64, at: Moment) {
         self.history.end(number, End::GivenUp { at });
     }
@@ -292,7 +293,7 @@ impl Arrival<'_> {
         }
     }
 
-    /// A read beside the log shows the state after an entry that is late enough.
+    /// Checks that a read that bypassed the log returned the value at a sufficiently recent index.
     fn of_read(&self, key: &Key) -> Faults {
         let version = key.version(self.index);
         let value = version.map(|(_, value)| value);
@@ -323,8 +324,8 @@ impl Arrival<'_> {
         }
     }
 
-    /// A command was answered with what it came to when it first took effect,
-    /// which is after all that was answered before it began.
+    /// Checks that the response carries the result of the command's first application, and that the
+    /// command follows every operation that completed before it began.
     fn of_command(&self, key: &Key, effect: &TookEffect) -> Faults {
         let (index, same) = (effect.index, effect.outcome == *self.outcome);
         let version = key.version_index(index);

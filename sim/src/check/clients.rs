@@ -1,9 +1,9 @@
-//! Clients: I22, I23, and I21 as far as they see it.
+//! Checks on client responses: Exactly-Once (I21), Real-Time Order (I22) and Linearizability (I23).
 //!
-//! Every answer is compared with the log. One that the log does not explain is a
-//! suspicion, and the operations on its key are searched for any order that
-//! does. Once that order was another than the log's, the log explains nothing
-//! any more for this key, and the search is repeated after 1, 2, 4, … answers.
+//! Every response is first compared with the committed log. A mismatch is only a suspected
+//! violation, so it triggers a search for any valid linearization of the operations on that key.
+//! From then on, agreement with the log proves nothing for that key, and the search is repeated
+//! after 1, 2, 4, … further responses.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,31 +15,30 @@ use super::{Checks, Detail, Property};
 use crate::client::{Answer, ClientId, Invocation};
 use crate::history::{Explanation, History, Investigation, Moment, Told};
 
-/// How many steps a search may take while the run goes on. What takes longer
-/// is unknown.
+/// Step budget for a search during the run. A search that exceeds it has an unknown result.
 const SEARCH_STEPS: u64 = 200_000;
 
-/// The most suspicions that are kept.
+/// Maximum number of suspicions to retain.
 const MAX_SUSPICIONS: usize = 20;
 
-/// An answer that the order of the log does not explain.
+/// A suspected linearizability violation: a response that the log order does not explain.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Suspicion {
-    /// The event in which the client had the answer.
+    /// Index of the event in which the client received the response.
     pub event: u64,
-    /// When that was.
+    /// Virtual time of that event.
     pub time: Time,
-    /// The key.
+    /// Key that the operation accessed.
     pub key: Arc<str>,
-    /// The operation, by its number in the history.
+    /// Number of the operation in the history.
     pub operation: u64,
-    /// What the log does not explain.
+    /// Description of the mismatch.
     pub detail: Detail,
-    /// Whether any order explains the answers that there were by then.
+    /// Result of searching for a linearization of the key's history up to this response.
     pub explanation: Explanation,
 }
 
-/// A key whose answers the log does not explain.
+/// Search state of a key for which the log order is no longer a proof of linearizability.
 #[derive(Clone, Copy, Debug)]
 struct Doubt {
     told: Told,
@@ -47,20 +46,20 @@ struct Doubt {
     search_after: u64,
 }
 
-/// What was suspected.
+/// Suspected violations, and the keys that need a search.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Suspicions {
     list: Vec<Suspicion>,
     doubts: BTreeMap<Arc<str>, Doubt>,
 }
 
-/// Whether clients could tell that something is wrong, and how that is known.
+/// Linearizability of a run's client history, with the evidence for it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Linearizability {
-    /// The answer.
+    /// Overall result across all keys.
     pub told: Told,
-    /// The keys whose answers the order of the log does not explain, and what a
-    /// search found. If there are none, that order is the proof.
+    /// Search results for the keys that the log order does not explain. If this is empty, the log
+    /// order itself proves linearizability.
     pub searched: Vec<(Arc<str>, Explanation)>,
 }
 
@@ -72,26 +71,27 @@ impl Checks {
         }
     }
 
-    /// A client asks for something for the first time. Returns its number in the
-    /// history.
+    /// Records the invocation of an operation and returns its number in the history.
     pub(crate) fn invoked(&mut self, client: ClientId, invocation: &Invocation) -> u64 {
         let now = self.moment();
         self.answers.begin(client, invocation, now)
     }
 
-    /// A client asks a server.
+    /// Records that the client sent a request for the operation to `server`.
     pub(crate) fn asks(&mut self, number: u64, server: ServerId) {
         self.answers.history.asks(number, server);
     }
 
-    /// A client gave up.
+    /// Records that the client abandoned the operation.
     pub(crate) fn given_up(&mut self, number: u64) {
         let now = self.moment();
         self.answers.given_up(number, now);
     }
 
-    /// A client was told that its operation has failed. Should the log have it all the
-    /// same, now or later, it explains nothing of this key any more.
+    /// Records a failure response.
+    ///
+    /// The operation may still appear in the log, now or later, so the log order alone no longer
+    /// proves its key linearizable.
     pub(crate) fn failed(&mut self, number: u64, by: ServerId) {
         let now = self.moment();
         let fault = self.answers.failed(number, by, now);
@@ -103,7 +103,7 @@ impl Checks {
         }
     }
 
-    /// A client has its answer.
+    /// Records a successful response and checks I21 to I23.
     pub(crate) fn answered(&mut self, number: u64, by: ServerId, answer: &Answer) {
         let now = self.moment();
         let faults = self.answers.answered(number, by, answer, now);
@@ -128,8 +128,8 @@ impl Checks {
         }
     }
 
-    /// The log does not explain this answer, or did not explain one before it: looks
-    /// for another order. Says what is wrong, if there is none.
+    /// Searches for a linearization if this response contradicts the log, or if its key is due for
+    /// another search. Returns the violation to report, if any.
     #[cold]
     fn search_for(&mut self, number: u64, fault: Option<Detail>) -> Option<Detail> {
         let record = self.answers.history.get(number)?;
@@ -140,7 +140,7 @@ impl Checks {
             return None;
         }
         if self.suspicions.told(&key) == Some(Told::NotLinearizable) {
-            // What comes later cannot make it better.
+            // Further operations cannot make a history linearizable again.
             return fault;
         }
         let mut search = Investigation::new(&self.answers.history, &key);
@@ -162,18 +162,18 @@ impl Checks {
         (told != Told::Linearizable).then_some(detail)
     }
 
-    /// What clients asked for and what they were told.
+    /// Returns the history of client operations.
     pub(crate) fn history(&self) -> &History {
         &self.answers.history
     }
 
-    /// The answers that the order of the log does not explain.
+    /// Returns the responses that the log order does not explain.
     pub(crate) fn suspicions(&self) -> &[Suspicion] {
         &self.suspicions.list
     }
 
-    /// Whether clients could tell by now that something is wrong. Searches so many
-    /// steps at most for each key that the order of the log does not explain.
+    /// Checks the history so far for linearizability, spending at most `budget` search steps on
+    /// each key that the log order does not explain.
     pub(crate) fn linearizability(&self, budget: u64) -> Linearizability {
         let search = |key: &Arc<str>| {
             let mut investigation = Investigation::new(&self.answers.history, key);
@@ -205,7 +205,7 @@ impl Suspicions {
         }
     }
 
-    /// An answer about a key. Says whether it is time to search again.
+    /// Counts a response on `key` and returns whether another search is due.
     fn is_due(&mut self, key: &Arc<str>) -> bool {
         let Some(doubt) = self.doubts.get_mut(key) else {
             return false;
@@ -222,7 +222,7 @@ impl Suspicions {
         self.begin(Arc::clone(key)).told = told;
     }
 
-    /// From now on, it is not the log alone that has to explain this key.
+    /// Marks `key` as needing a search from now on, and returns its search state.
     fn begin(&mut self, key: Arc<str>) -> &mut Doubt {
         self.doubts.entry(key).or_insert(Doubt {
             told: Told::Unknown,

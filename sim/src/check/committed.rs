@@ -1,6 +1,8 @@
-//! What is committed, by the checks' own definition: a quorum stored the
-//! entry durably while its term was their own (§5.4.2), or an entry after it.
-//! No server is asked for its commitIndex.
+//! The ghost log: the committed entries, as determined by the checker itself.
+//!
+//! An entry is committed once a quorum has persisted it, or a later entry, while their current term
+//! was that entry's term (§5.4.2). The servers' commit indexes play no part in this, since a buggy
+//! server may be wrong about them.
 
 use std::sync::Arc;
 
@@ -10,24 +12,23 @@ use super::quorum::Deciding;
 use super::records::Log;
 use crate::chunked::Chunked;
 
-/// The committed log.
+/// The committed log, with the term in which each entry was committed.
 #[derive(Clone, Debug)]
 pub(super) struct Committed {
     log: Log,
-    /// For each entry, the lowest term in which it is known to have been
-    /// committed. Never decreases along the log: committing an entry commits all
-    /// before it.
+    /// Lowest term in which each entry is known to have been committed. The terms never decrease
+    /// along the log, because committing an entry also commits all earlier ones.
     terms: Chunked<Term>,
-    /// The configurations in it, from the one that the cluster began with on.
+    /// Committed configurations in log order, starting with the cluster's initial one.
     configurations: Arc<Vec<Deciding>>,
 }
 
-/// What extending the committed log brought.
+/// Result of extending the committed log.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Outcome {
-    /// Something is committed that was not, or in a lower term than known.
+    /// Whether an entry is newly committed, or was committed in a lower term than previously known.
     pub(super) news: bool,
-    /// The index at which another entry had been committed.
+    /// Index at which the new log disagrees with the committed log, if it does.
     pub(super) conflict: Option<Index>,
 }
 
@@ -44,23 +45,23 @@ impl Committed {
         &self.log
     }
 
-    /// How far it goes.
+    /// Returns the index of the last committed entry.
     pub(super) fn last(&self) -> Index {
         Index(self.log.len())
     }
 
-    /// The lowest term in which this entry is known to have been committed.
+    /// Returns the lowest term in which the entry at `index` is known to have been committed.
     pub(super) fn term_at(&self, index: Index) -> Option<Term> {
         let place = (index.0 as usize).checked_sub(1)?;
         self.terms.get(place).copied()
     }
 
-    /// The highest term in which anything was committed.
+    /// Returns the term in which the last entry was committed.
     pub(super) fn latest_term(&self) -> Term {
         self.terms.last().copied().unwrap_or_default()
     }
 
-    /// The configuration that counts at this entry.
+    /// Returns the configuration in effect at `index`.
     pub(super) fn configuration_at(&self, index: Index) -> &Deciding {
         let all = self.configurations.iter().rev();
         let mut before = all.filter(|known| known.index <= index);
@@ -78,7 +79,7 @@ impl Committed {
         }
     }
 
-    /// The log up to `index` was committed in this term.
+    /// Records that `log` was committed up to `index` in `term`.
     pub(super) fn extend(&mut self, log: &Log, index: Index, term: Term) -> Outcome {
         let known = self.log.len();
         let mut news = false;
@@ -96,7 +97,7 @@ impl Committed {
                 news = true;
             }
         }
-        // Learned late: what was known to be committed had been so earlier.
+        // A commit in an older term can be discovered late. Lower the recorded terms to match.
         let mut place = last_known.0 as usize;
         while place > 0 && self.terms.get(place - 1).is_some_and(|known| *known > term) {
             if let Some(known) = self.terms.get_mut(place - 1) {
@@ -111,17 +112,17 @@ impl Committed {
         }
     }
 
-    /// What comes after this entry is lost, and never was.
+    /// Discards all entries after `kept`, as if they had never been committed.
     pub(super) fn give_up_after(&mut self, kept: Index) {
         self.log.truncate_from(kept.next());
         self.terms.truncate(kept.0 as usize);
         Arc::make_mut(&mut self.configurations).retain(|known| known.index <= kept);
     }
 
-    /// The first entry that was committed in a term before `term` and that this
-    /// log lacks, with the term in which it was committed.
+    /// Returns the index and commit term of the first entry that was committed before `term` and is
+    /// missing from `log`.
     pub(super) fn missing(&self, log: &Log, term: Term) -> Option<(Index, Term)> {
-        // Terms never decrease along the entries: find the last one below.
+        // Commit terms are sorted, so binary search for the last one below `term`.
         let (mut low, mut high) = (0, self.terms.len());
         if self.latest_term() < term {
             low = high;

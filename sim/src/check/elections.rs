@@ -1,4 +1,4 @@
-//! Who was elected when, and with which log.
+//! History of elections: the leader of each term, and its log at the time it won.
 
 use std::sync::Arc;
 
@@ -7,11 +7,11 @@ use raftworks_core::{Index, ServerId, Term};
 use super::firsts::Firsts;
 use super::records::{Log, Record};
 
-/// The most elections whose logs are remembered. More can only be needed when a
-/// server is cut off for as many.
+/// Maximum number of elections whose logs are retained. More are needed only if a server stays
+/// isolated for that many elections.
 const MAX_REMEMBERED: usize = 256;
 
-/// An election that was won: what the winner's log was.
+/// A successful election, with the winner's log at that time.
 #[derive(Clone, Debug)]
 pub(super) struct Election {
     pub(super) term: Term,
@@ -20,33 +20,33 @@ pub(super) struct Election {
 }
 
 impl Election {
-    /// Whether the leader of this term has, or had, the log that ends with this
-    /// entry: it is a part of what it was elected with, or the leader made it.
+    /// Returns whether this term's leader has, or once had, the log prefix that ends with this
+    /// entry. It either held the entry when elected, or created it afterwards.
     pub(super) fn has(&self, index: Index, record: Record) -> bool {
         if index.0 <= self.log.len() {
             self.log.get(index) == Some(record)
         } else {
-            // An entry of a term is in one log only, up to that entry (Log Matching).
+            // By Log Matching, an entry of this term determines the entire log before it.
             record.term == self.term
         }
     }
 }
 
-/// All leaders that ever were, and the elections whose logs may still matter.
+/// The leaders of all terms, plus the elections whose logs may still be needed.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Elections {
-    /// The first leader of each term.
+    /// First leader elected in each term.
     leaders: Firsts<Term, ServerId>,
     recent: Vec<Election>,
 }
 
 impl Elections {
-    /// The first leader of a term.
+    /// Returns the first leader elected in `term`.
     pub(super) fn leader(&self, term: Term) -> Option<ServerId> {
         self.leaders.get(term)
     }
 
-    /// The election of a term, while it matters.
+    /// Returns the latest election in `term`, if it is still retained.
     #[inline]
     pub(super) fn find(&self, term: Term) -> Option<&Election> {
         match self.recent.last() {
@@ -55,7 +55,8 @@ impl Elections {
         }
     }
 
-    /// The same for this leader, where a term has several.
+    /// Returns the election that `leader` won in `term`, or else the latest one in that term. The
+    /// two differ only if the term had several leaders.
     pub(super) fn won_by(&self, term: Term, leader: ServerId) -> Option<&Election> {
         let latest = self.find(term)?;
         if latest.leader == leader {
@@ -71,7 +72,7 @@ impl Elections {
         &self.recent[..place]
     }
 
-    /// The elections of later terms that are remembered.
+    /// Returns the retained elections of terms after `term`.
     pub(super) fn after(&self, term: Term) -> &[Election] {
         match self.recent.last() {
             Some(last) if last.term > term => &self.recent[self.up_to(term).len()..],
@@ -79,8 +80,8 @@ impl Elections {
         }
     }
 
-    /// Remembers an election and says who was the first leader of its term. Those
-    /// of terms before `oldest` are forgotten.
+    /// Records an election and returns the first leader of its term. Evicts the elections of terms
+    /// before `oldest`.
     pub(super) fn add(&mut self, election: Election, oldest: Term) -> ServerId {
         self.recent.retain(|known| known.term >= oldest);
         if self.recent.len() >= MAX_REMEMBERED {

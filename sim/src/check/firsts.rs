@@ -1,16 +1,16 @@
-//! What was first, and is remembered for ever: who led a term, whom a server voted for in
-//! it, where a client's command took effect.
+//! Write-once map for facts that must be unique, such as the leader of a term, a server's vote in a
+//! term, or the index at which a command took effect.
 
 use std::collections::BTreeMap;
 
 use crate::chunked::Chunked;
 
-/// A value for each of some numbers, such as terms. The first one that is given counts.
+/// A map that keeps the first value inserted for each key. It is optimized for ascending keys.
 #[derive(Clone, Debug)]
 pub(super) struct Firsts<K, T> {
-    /// In ascending order, as they mostly come.
+    /// Entries that were inserted in ascending key order, which is the common case.
     ascending: Chunked<(K, T)>,
-    /// Those that came after a higher one.
+    /// Entries that were inserted after a higher key.
     late: BTreeMap<K, T>,
 }
 
@@ -45,7 +45,7 @@ impl<K: Copy + Ord, T: Copy> Firsts<K, T> {
         self.late.get(&key).copied()
     }
 
-    /// Forgets all other values.
+    /// Removes every entry whose value does not satisfy the predicate.
     pub(super) fn retain(&mut self, stays: impl Fn(&T) -> bool) {
         let all = std::mem::take(&mut self.ascending);
         for &(key, value) in all.iter().filter(|(_, value)| stays(value)) {
@@ -54,7 +54,7 @@ impl<K: Copy + Ord, T: Copy> Firsts<K, T> {
         self.late.retain(|_, value| stays(value));
     }
 
-    /// Gives a number this value unless it has one, and says which it has.
+    /// Inserts `value` unless `key` is already present, and returns the stored value.
     pub(super) fn first(&mut self, key: K, value: T) -> T {
         if let Some(known) = self.get(key) {
             return known;

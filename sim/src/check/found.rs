@@ -1,14 +1,14 @@
-//! What the checks found, and how often they looked.
+//! Accumulates violations and warnings, and counts how often each property was evaluated.
 
 use raftworks_core::Time;
 
 use super::property::{PROPERTIES, Property, Severity};
 use super::violation::{Detail, Violation};
 
-/// The most violations of one property that are kept.
+/// Maximum number of violations to retain per property.
 const MAX_VIOLATIONS_PER_PROPERTY: usize = 10;
 
-/// Violations, warnings, and a count of what was checked.
+/// Violations, warnings and evaluation counts of a run.
 #[derive(Clone, Debug)]
 pub(super) struct Found {
     violations: Vec<Violation>,
@@ -54,7 +54,8 @@ impl Found {
         self.evaluated[property.place_in_list()]
     }
 
-    /// Looks at a property once. Says whether it holds.
+    /// Counts one evaluation of `property` and reports a violation unless it holds. Returns
+    /// `holds`.
     #[inline]
     pub(super) fn check(
         &mut self,
@@ -69,13 +70,13 @@ impl Found {
         holds
     }
 
-    /// A property was looked at so often, and holds.
+    /// Counts `times` successful evaluations of `property`.
     #[inline]
     pub(super) fn passes(&mut self, property: Property, times: u64) {
         self.evaluated[property.place_in_list()] += times;
     }
 
-    /// A property was looked at, and does not hold.
+    /// Counts one failed evaluation of `property` and reports the violation.
     pub(super) fn fails(&mut self, property: Property, detail: Detail) {
         self.evaluated[property.place_in_list()] += 1;
         self.report(property, detail);

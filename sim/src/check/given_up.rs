@@ -1,6 +1,9 @@
-//! An operator forced other members on a server, since a quorum was gone for ever. What only
-//! the others had is lost on purpose: that is told, once, and what follows is judged by the
-//! history that goes on. Clients may still notice, which is for I23 to say.
+//! Handles a forced reconfiguration, in which an operator overrides a server's membership after the
+//! permanent loss of a quorum.
+//!
+//! Committed entries that this server lacks are deliberately lost. The loss is reported once, and
+//! later events are checked against the surviving log. Clients may still observe the loss, which
+//! the linearizability check (I23) reports.
 
 use raftworks_core::{Index, ServerId};
 
@@ -9,12 +12,12 @@ use super::violation::Detail;
 use super::{Checks, place};
 
 impl Checks {
-    /// A server is about to start with members that were forced on it.
+    /// Records that `server` is about to start with a forced configuration.
     pub(crate) fn members_forced(&mut self, server: ServerId) {
         let own = &self.servers[place(server)].durable;
         let forced = own.last().index;
         if let Some(record) = own.get(forced) {
-            // No leader made this entry, so that it was not seen yet.
+            // No leader created this entry, so the checker has not seen it yet.
             self.ghosts.agrees(forced, record);
         }
         let committed = self.committed.log();

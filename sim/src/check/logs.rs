@@ -1,5 +1,4 @@
-//! Logs change, disks write, leaders are elected: I1, I5, I7, I8, I10, I11
-//! and I12.
+//! Checks triggered by log changes, disk writes and elections: I1, I5, I7, I8, I10, I11 and I12.
 
 use std::sync::Arc;
 
@@ -14,9 +13,9 @@ use super::{Checks, Seen, place};
 use crate::command::Command;
 use crate::disk::PendingWrite;
 
-/// Starts and ends.
+/// Server startup.
 impl Checks {
-    /// A server starts for the first time, with this on its disk.
+    /// Records the contents of a server's disk at its first start.
     pub(crate) fn disk_found<'a>(
         &mut self,
         server: ServerId,
@@ -32,7 +31,7 @@ impl Checks {
         record.durable_configurations = record.configurations.clone();
     }
 
-    /// A server started again from its disk, and is like this now.
+    /// Records a restart from disk, and checks the recovered term and configuration.
     pub(crate) fn restarted(&mut self, server: ServerId, seen: Seen, own: &Configuration) {
         let record = self.record_mut(server);
         record.start();
@@ -49,8 +48,8 @@ impl Checks {
         self.check_configuration(server, own);
     }
 
-    /// A server's disk holds this now, which is not what was written last: it was set
-    /// back. The server is about to start from it.
+    /// Records that a server's disk was rolled back to the given contents. The server is about to
+    /// start from it.
     pub(crate) fn disk_replaced(
         &mut self,
         server: ServerId,
@@ -63,28 +62,30 @@ impl Checks {
             self.install_durable(server, snapshot);
         }
         if let Some(first) = entries.first() {
-            // Who holds what was counted when it was written.
+            // Pass term 0: these entries already counted toward commitment when they were first
+            // written.
             self.log_durable(server, Term(0), first.index, entries);
         }
         self.record_mut(server).hard_state = hard_state;
     }
 
-    /// A server that is about to start takes its log for one that ends before `first`.
+    /// Records that a starting server discards its log from `first` onwards.
     pub(crate) fn cut_off(&mut self, server: ServerId, first: Index) {
         let term = self.record(server).hard_state.term;
         self.removed(server, term, first);
     }
 
-    /// A server's disk is empty now.
+    /// Records that a server's disk was erased.
     fn wiped(&mut self, server: ServerId) {
         self.record_mut(server).wipe();
     }
 }
 
-/// Memory.
+/// In-memory logs.
 impl Checks {
-    /// A server's log changed in memory: from `first` on it is `entries` now.
-    /// `leads` says whether it leads, and led before, this term.
+    /// Records that a server replaced its in-memory log from `first` onwards with `entries`.
+    ///
+    /// `leads` is true if the server was the leader of `term` both before and after the change.
     pub(crate) fn log_changed(
         &mut self,
         server: ServerId,
@@ -93,7 +94,7 @@ impl Checks {
         first: Index,
         entries: &[Entry<Command>],
     ) {
-        // What is written again as it was is no change.
+        // Rewriting identical entries is not a change.
         let log = &self.record(server).memory;
         let same = entries.iter().take_while(|entry| log.has(entry)).count();
         let first = Index(first.0 + same as u64);
@@ -121,13 +122,15 @@ impl Checks {
         }
     }
 
-    /// The end of a server's log as it was seen last.
+    /// Returns the last recorded position of a server's in-memory log.
     pub(crate) fn log_seen(&self, server: ServerId) -> raftworks_core::Position {
         self.record(server).memory.last()
     }
 
-    /// A server's log is this now, as far as it is there: its disk has so much to do
-    /// that the change was not announced.
+    /// Resynchronizes the record of a server's in-memory log with the entries it now holds.
+    ///
+    /// This is needed when the disk is so backlogged that the server changed its log without
+    /// issuing a write.
     pub(crate) fn log_found<'a>(
         &mut self,
         server: ServerId,
@@ -150,14 +153,15 @@ impl Checks {
         self.log_changed(server, term, leads, first, &changed);
     }
 
-    /// Everything from `first` on leaves a log, in this term.
+    /// Truncates a server's in-memory log from `first` onwards and checks I12. `term` is the
+    /// server's term.
     fn removed(&mut self, server: ServerId, term: Term, first: Index) {
         let record = &mut self.servers[place(server)];
         let commit = record.seen.commit;
         let committed = self.committed.log();
-        // If the first one is not the one that is committed, none after it is. What
-        // was committed in a later term than the server's may go: a message of a
-        // leader before that can be on its way for long.
+        // Checking the first entry is enough: if it is not committed, no later one is. An entry
+        // committed in a term after the server's own may be removed, because a message from an
+        // earlier leader can be delayed arbitrarily.
         let held = committed.agrees_with(&record.memory, first)
             && self
                 .committed
@@ -194,8 +198,8 @@ impl Checks {
             });
     }
 
-    /// A snapshot takes the place of a server's log, in memory: entries of another
-    /// history go, and those that it covers are there.
+    /// Replaces a server's in-memory log with the prefix that `snapshot` covers, truncating any
+    /// conflicting entries.
     pub(super) fn replace_memory(&mut self, server: ServerId, snapshot: &Snapshot) {
         let Some(log) = self.log_up_to(server, snapshot, false) else {
             return;
@@ -215,8 +219,8 @@ impl Checks {
         record.configuration_due = true;
     }
 
-    /// The log that a snapshot stands for. `None` when the server's own log has
-    /// its last entry and stays.
+    /// Returns the log prefix that `snapshot` covers, or `None` if the server keeps its own log
+    /// because it contains the snapshot's last entry.
     fn log_up_to(&self, server: ServerId, snapshot: &Snapshot, durable: bool) -> Option<Log> {
         let has = |log: &&Log| {
             let record = log.get(snapshot.last.index);
@@ -231,7 +235,8 @@ impl Checks {
         if has(&own) {
             return None;
         }
-        // Mostly it is committed; if not, whoever took it had the entries.
+        // The prefix is usually committed. If not, the server that took the snapshot had the
+        // entries.
         let taker = self.servers.get(place(snapshot.taken_by));
         let others = taker.into_iter().chain(&self.servers);
         let others = others.flat_map(|record| [&record.memory, &record.durable]);
@@ -242,9 +247,9 @@ impl Checks {
     }
 }
 
-/// Disks.
+/// Disk writes.
 impl Checks {
-    /// A write reached a server's disk.
+    /// Records a completed disk write.
     pub(crate) fn written(&mut self, server: ServerId, write: &PendingWrite) {
         if let Some(hard_state) = write.hard_state {
             self.hard_state_durable(server, hard_state);
@@ -257,7 +262,7 @@ impl Checks {
         }
     }
 
-    /// A server's term and vote reached the disk.
+    /// Records that a server persisted its term and vote.
     pub(crate) fn hard_state_durable(&mut self, server: ServerId, hard_state: HardState) {
         let record = self.record_mut(server);
         let before = record.hard_state.term;
@@ -273,7 +278,7 @@ impl Checks {
             });
     }
 
-    /// A snapshot took the place of the log on a disk.
+    /// Records that a snapshot replaced the log on a server's disk.
     pub(crate) fn install_durable(&mut self, server: ServerId, snapshot: &Snapshot) {
         if let Some(log) = self.log_up_to(server, snapshot, true) {
             let record = self.record_mut(server);
@@ -283,8 +288,8 @@ impl Checks {
         }
     }
 
-    /// A log write reached the disk. `term` is the server's term when the
-    /// write was issued.
+    /// Records persisted log entries and advances the ghost log. `term` is the server's term at the
+    /// time it issued the write.
     pub(crate) fn log_durable(
         &mut self,
         server: ServerId,
@@ -302,8 +307,8 @@ impl Checks {
                 record.durable_configurations.push(deciding);
             }
         }
-        // Only entries of the server's own term at that time count towards
-        // commitment (§5.4.2); the last one brings all before it.
+        // Only entries from the server's own term at that time count toward commitment (§5.4.2).
+        // Committing one also commits all earlier entries.
         let own = entries.iter().rev().take_while(|entry| entry.term == term);
         for entry in own {
             let index = entry.index;
@@ -317,8 +322,8 @@ impl Checks {
         }
     }
 
-    /// Whether these servers commit an entry of its leader's term by the
-    /// configuration that is latest in the leader's log, which may come after the entry.
+    /// Returns whether `holders` commit an entry of the leader's term under the leader's latest
+    /// configuration, when that configuration comes after the entry.
     fn leader_counts(&self, index: Index, record: records::Record, holders: u128) -> bool {
         let leader = self.elections.leader(record.term);
         let Some(leader) = leader.map(|leader| self.record(leader)) else {
@@ -333,8 +338,8 @@ impl Checks {
             && latest.commits(holders)
     }
 
-    /// A quorum holds this entry in its own term: with it, everything before
-    /// it in that server's log is committed.
+    /// Marks the log of `server` as committed up to `index`, now that a quorum has persisted that
+    /// entry in its term.
     pub(super) fn commit(&mut self, server: ServerId, index: Index, term: Term) {
         let record = &self.servers[place(server)];
         let (log, configurations) = if record.durable.len() >= index.0 {
@@ -358,8 +363,8 @@ impl Checks {
         for deciding in configurations.between(known, index) {
             self.committed.configuration(*deciding);
         }
-        // A leader of an old term may commit late: leaders of later terms that
-        // were elected before that must have the entry, too.
+        // The leader of an old term can commit late. Leaders already elected in later terms must
+        // have the entry as well.
         let later: Vec<Election> = self.elections.after(term).to_vec();
         for election in &later {
             self.check_completeness(election);
@@ -367,9 +372,10 @@ impl Checks {
     }
 }
 
-/// Leaders.
+/// Elections.
 impl Checks {
-    /// A server became leader of this term; its log is as it was when it won.
+    /// Records that `leader` won the election for `term`. Its recorded log must still be the one it
+    /// won with.
     pub(crate) fn elected(&mut self, leader: ServerId, term: Term) {
         let record = &mut self.servers[place(leader)];
         let mine = HardState {
@@ -400,7 +406,8 @@ impl Checks {
             });
     }
 
-    /// The votes that reached a leader, of voters that voted for it in this term.
+    /// Checks that a quorum voted for `leader` in `term`, counting only votes that were delivered
+    /// to it.
     fn check_quorum(&mut self, leader: ServerId, term: Term) {
         let record = self.record(leader);
         let arrived = record.ballot.of(term);

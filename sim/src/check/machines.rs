@@ -1,4 +1,5 @@
-//! State machines: I13, I14's steps, I20, and I21 as they see it.
+//! Checks on state machines and snapshots: I13, I20, and the parts of I14 and I21 that concern
+//! applying entries.
 
 use raftworks_core::{Entry, Index, Payload, ServerId, Snapshot};
 
@@ -10,20 +11,20 @@ use super::{Checks, place, records};
 use crate::command::Command;
 use crate::world::hash_of;
 
-/// What was applied at an index for the first time.
+/// Result of the first application of a log index. Every later application must match it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct AppliedEntry {
     entry: u64,
-    /// The state machine afterwards.
+    /// Digest of the state machine after the entry.
     digest: u64,
-    /// What it came to.
+    /// Effect of the entry on the state machine.
     effect: Effected,
 }
 
-/// State machines.
+/// State machines and snapshots.
 impl Checks {
-    /// A state machine applied an entry: what that came to, and what the state
-    /// is now.
+    /// Records that a server applied an entry. `digest` is the hash of its state machine
+    /// afterwards.
     pub(crate) fn applied(
         &mut self,
         server: ServerId,
@@ -43,8 +44,8 @@ impl Checks {
                 }
             });
         if entry.payload == Payload::Omitted {
-            // A witness has no state machine, and if it ever gets one, that lacks
-            // what came before.
+            // A witness has no state machine. If it gets one later, that one lacks the earlier
+            // commands.
             record.forgetful = true;
             return;
         }
@@ -120,7 +121,8 @@ impl Checks {
             });
     }
 
-    /// A server took a snapshot of its state machine, which is this.
+    /// Checks a snapshot that a server has just taken. `digest` is the hash of its state machine,
+    /// if it has one.
     pub(crate) fn snapshot_taken(
         &mut self,
         server: ServerId,
@@ -131,8 +133,8 @@ impl Checks {
         self.check_snapshot(server, snapshot, fault);
     }
 
-    /// A snapshot takes the place of a server's log: in memory, as soon as its
-    /// last part is there.
+    /// Checks a received snapshot and installs it in the in-memory log. Called when the last chunk
+    /// arrives.
     pub(crate) fn installed(&mut self, server: ServerId, snapshot: &Snapshot) {
         let record = self.record(server);
         let last = snapshot.last.index;
@@ -149,7 +151,8 @@ impl Checks {
         self.replace_memory(server, snapshot);
     }
 
-    /// A snapshot became a server's state machine, which is this now.
+    /// Checks a state machine that was restored from a snapshot. `digest` is its hash, if the
+    /// server has one.
     pub(crate) fn restored(&mut self, server: ServerId, snapshot: &Snapshot, digest: Option<u64>) {
         let record = self.record_mut(server);
         let before = std::mem::replace(&mut record.applied, snapshot.last.index);
@@ -178,7 +181,7 @@ impl Checks {
             });
     }
 
-    /// What a snapshot says that is not so.
+    /// Returns the first mismatch between a snapshot and the committed log, if any.
     fn snapshot_fault(
         &self,
         server: ServerId,

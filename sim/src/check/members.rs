@@ -1,5 +1,5 @@
-//! A leader appends a configuration: I18 and I19, and what it means for entries that
-//! were not committed before it.
+//! Checks on membership changes (I18 and I19), and their effect on the commitment of earlier
+//! entries.
 
 use raftworks_core::{Configuration, Index, ServerId, Term};
 
@@ -9,7 +9,7 @@ use super::violation::{ConfigurationRule, Detail};
 use super::{Checks, place};
 
 impl Checks {
-    /// A leader made an entry with a configuration, which is in its log now.
+    /// Checks a configuration entry that `leader` has just appended to its log.
     pub(super) fn proposed(
         &mut self,
         leader: ServerId,
@@ -49,14 +49,16 @@ impl Checks {
         self.count_again(leader, term, index);
     }
 
-    /// Other configurations that are alive: those of servers whose latest one is
-    /// not a committed one that another one has followed.
+    /// Warns if the quorums of `next` need not overlap with those of another configuration in use.
+    ///
+    /// A server's latest configuration is in use unless it is committed and a later committed one
+    /// has superseded it.
     fn check_overlap(&mut self, leader: ServerId, next: &Deciding) {
         let settled = *self.committed.latest_configuration();
         for other in (1..=self.servers.len() as u64).map(ServerId) {
             let record = &self.servers[place(other)];
             let theirs = if other == leader {
-                // Its own one before this.
+                // For the leader, compare with its previous configuration.
                 *record.configurations.at(next.index.previous())
             } else {
                 *record.configurations.latest()
@@ -81,7 +83,8 @@ impl Checks {
         }
     }
 
-    /// By a new configuration, entries before it may be committed that were not.
+    /// Re-evaluates uncommitted entries before `index`, since the new configuration may commit
+    /// them.
     fn count_again(&mut self, leader: ServerId, term: Term, index: Index) {
         let record = self.record(leader);
         let latest = record.configurations.latest();

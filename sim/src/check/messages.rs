@@ -1,4 +1,4 @@
-//! Messages leave and arrive: I2, I3, I6, I15 and I17.
+//! Checks triggered by sending and delivering messages: I2, I3, I6, I15 and I17.
 
 use raftworks_core::{Body, Entry, HardState, Index, Message, Position, ServerId, Term};
 
@@ -8,7 +8,7 @@ use super::{Checks, place};
 use crate::command::Command;
 
 impl Checks {
-    /// A message leaves a server.
+    /// Checks a message that a server has just sent.
     #[inline]
     pub(crate) fn sent(&mut self, message: &Message<Command>) {
         let (from, to, term) = (message.from, message.to, message.term);
@@ -39,7 +39,7 @@ impl Checks {
         }
     }
 
-    /// A message arrived at a server that runs.
+    /// Records the delivery of a message to a running server.
     #[inline]
     pub(crate) fn delivered(&mut self, message: &Message<Command>) {
         match &message.body {
@@ -55,7 +55,7 @@ impl Checks {
         }
     }
 
-    /// A server votes, or asks for votes after having voted for itself.
+    /// Checks a granted vote, or the self-vote implied by a `RequestVote` request.
     fn vote_sent(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
         let vote = HardState {
             term,
@@ -71,7 +71,8 @@ impl Checks {
         self.vote(voter, term, candidate);
     }
 
-    /// A vote is emitted or counted.
+    /// Records a vote that was sent or counted, and checks that it is the voter's only one in
+    /// `term`.
     pub(super) fn vote(&mut self, voter: ServerId, term: Term, candidate: ServerId) {
         let first = self.record_mut(voter).votes.first(term, candidate);
         self.found
@@ -85,13 +86,13 @@ impl Checks {
             });
     }
 
-    /// A server says that it has the leader's log up to here.
+    /// Checks a follower's claim that it has persisted the leader's log up to `claimed`.
     fn acknowledged(&mut self, server: ServerId, leader: ServerId, term: Term, claimed: Index) {
         if claimed == Index::ZERO {
             return;
         }
         let Some(election) = self.elections.won_by(term, leader) else {
-            // Of a term so old that nobody can be in it any more, or of none.
+            // The term had no leader, or is so old that no server can still be in it.
             return;
         };
         let record = self.record(server).durable.get(claimed);
@@ -110,7 +111,7 @@ impl Checks {
         }
     }
 
-    /// AppendEntries leave a server.
+    /// Checks that an `AppendEntries` request comes from the term's leader and matches its log.
     fn append_sent(
         &mut self,
         server: ServerId,

@@ -1,18 +1,22 @@
-//! The second opinion: 24 properties, each checked at the moment at which it
-//! could fail (`docs/properties.md` lists them).
+//! Invariant checker: evaluates 24 [`Property`] checks during a run, each at the event where it
+//! could first fail.
 //!
-//! Nothing here shares code with `core`. The checks keep records of their own
-//! of what was seen from outside (messages, log writes, finished disk writes,
-//! elections, applied entries, what a server says when asked) and judge by those. The
-//! cost of an event does not grow with the length of the run: each entry is looked
-//! at once when it is appended, written, sent or applied.
+//! The checker shares no logic with the Raft implementation. It observes servers from the outside
+//! (messages, log changes, completed disk writes, elections, applied entries and public getters)
+//! and keeps its own records, including a *ghost log* of the entries that are really committed.
 //!
-//! What is remembered is in `records`, `committed`, `elections`, `server` and
-//! `sessions`. What is checked when is in `logs` (logs change, disks write, leaders
-//! are elected), `members` (the configuration changes), `messages` (something is
-//! sent or arrives), `state` (a server has done what it had to do), `machines`
-//! (entries are applied, snapshots taken), `given_up` (committed entries are lost on purpose)
-//! and `clients` (they ask and are answered, which `answers` compares with the log).
+//! Checking is incremental. Each entry is examined once when it is appended, persisted, sent or
+//! applied, so the cost of an event does not grow with the length of the run.
+//!
+//! ```
+//! use std::sync::Arc;
+//! use raftworks_sim::{Run, Scenario, Time};
+//!
+//! let scenario = Scenario::parse("servers 3\nat 1s crash leader\n").unwrap();
+//! let mut run = Run::new(Arc::new(scenario), 7);
+//! run.seek_time(Time(2_000_000));
+//! assert!(run.world().violations().is_empty());
+//! ```
 
 mod answers;
 mod clients;
@@ -54,14 +58,14 @@ pub(crate) use sessions::Effected;
 use sessions::Sessions;
 pub use violation::{ConfigurationRule, Detail, SnapshotFault, Violation};
 
-/// The records, and what they showed.
+/// The checker's records of the cluster, and the violations found so far.
 #[derive(Clone, Debug)]
 pub(crate) struct Checks {
     servers: Vec<ServerRecord>,
     ghosts: Ghosts,
     committed: Committed,
     elections: Elections,
-    /// What was applied at each index for the first time.
+    /// Result of the first application of each log index.
     applied: Chunked<AppliedEntry>,
     sessions: Sessions,
     answers: Answers,
@@ -70,8 +74,10 @@ pub(crate) struct Checks {
 }
 
 impl Checks {
-    /// Checks of a cluster that begins with this configuration. `own` is what each
-    /// server knows of it: servers that wait to be added know nothing.
+    /// Creates a checker for a cluster whose initial configuration is `cluster`.
+    ///
+    /// `own` yields each server's initial configuration, which is empty for a server that is
+    /// waiting to join.
     pub(crate) fn new<'a>(
         cluster: &Configuration,
         own: impl ExactSizeIterator<Item = &'a Configuration>,
@@ -91,27 +97,27 @@ impl Checks {
         }
     }
 
-    /// What was violated.
+    /// Returns the violations found so far.
     pub(crate) fn violations(&self) -> &[Violation] {
         self.found.violations()
     }
 
-    /// What could go wrong from here on.
+    /// Returns the warnings found so far: hazards that could lead to a violation.
     pub(crate) fn warnings(&self) -> &[Violation] {
         self.found.warnings()
     }
 
-    /// How often a property was looked at.
+    /// Returns the number of times `property` was evaluated.
     pub(crate) fn evaluations(&self, property: Property) -> u64 {
         self.found.evaluations(property)
     }
 
-    /// What follows belongs to this event.
+    /// Starts an event. Subsequent violations are attributed to it.
     pub(crate) fn begin_event(&mut self, number: u64, time: Time) {
         self.found.begin_event(number, time);
     }
 
-    /// The event is over; the run may have been stopped in it.
+    /// Ends the current event, reporting a violation of I24 if it aborted the run.
     pub(crate) fn end_event(&mut self, finding: Option<&Finding>) {
         self.found.check(Property::RunsOn, finding.is_none(), || {
             Detail::Stopped(*finding.expect("it is not none"))
@@ -126,7 +132,7 @@ impl Checks {
         &mut self.servers[place(server)]
     }
 
-    /// The lowest term that any disk knows, of servers that take part.
+    /// Returns the lowest persisted term, ignoring servers that are still in term 0.
     fn oldest_term(&self) -> Term {
         let terms = self.servers.iter().map(|record| record.hard_state.term);
         let known = terms.filter(|&term| term > Term(0));

@@ -1,6 +1,6 @@
 //! The 24 properties (invariants) that the simulator checks during every run.
 //!
-//! A test keeps `docs/properties.md` in sync with the one in this file.
+//! A test keeps the book's list of properties in sync with the table in this file.
 
 /// Generates [`Property`], its accessors and [`PROPERTIES`] from one table.
 macro_rules! properties {

@@ -1,5 +1,4 @@
-//! Who decides, by the checks' own arithmetic: sets of servers are bits, and a
-//! quorum is a count of them.
+//! Quorum arithmetic on bit sets, implemented independently of the Raft library.
 
 use std::sync::Arc;
 
@@ -7,10 +6,10 @@ use raftworks_core::{Configuration, Index, Members, ServerId};
 
 use crate::world::configuration_hash;
 
-/// Servers, one bit each.
+/// Set of servers, with one bit per server.
 pub(super) type Servers = u128;
 
-/// The bit of a server; none for an id that no cluster of the simulator has.
+/// Returns the set that contains only `server`, or the empty set if the id is outside `1..=128`.
 pub(super) fn bit(server: ServerId) -> Servers {
     let place = server.0.wrapping_sub(1);
     u32::try_from(place)
@@ -19,7 +18,7 @@ pub(super) fn bit(server: ServerId) -> Servers {
         .unwrap_or(0)
 }
 
-/// One set of voters, and how many of them elect and commit.
+/// A set of voters with its election and commit quorum sizes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Voters {
     bits: Servers,
@@ -35,8 +34,8 @@ impl Voters {
         let majority = count / 2 + 1;
         let quorums = members.quorums();
         let (election, commit) = (quorums.election as u32, quorums.commit as u32);
-        // Sizes that were set by hand count if they are possible at all: two
-        // elections must meet, and each must meet what was committed.
+        // Accept custom quorum sizes only if they are safe: every election quorum must intersect
+        // every other election quorum and every commit quorum.
         let possible = 2 * election > count && election + commit > count;
         let (election, commit) = if possible {
             (election, commit)
@@ -51,13 +50,13 @@ impl Voters {
         }
     }
 
-    /// How many voters two sets do not share.
+    /// Returns the number of voters that are in exactly one of the two sets.
     fn differences(self, other: Voters) -> u32 {
         (self.bits ^ other.bits).count_ones()
     }
 
-    /// Whether a quorum of this set and one of the other can be disjoint although
-    /// they must meet: both elect, or one elects and one commits.
+    /// Returns whether the two sets have disjoint quorums where safety requires an overlap: between
+    /// two election quorums, or between an election and a commit quorum.
     fn can_be_disjoint(self, other: Voters) -> bool {
         let common = (self.bits & other.bits).count_ones();
         let pairs = [
@@ -73,13 +72,15 @@ impl Voters {
     }
 }
 
-/// Who decides from an entry on: one set, or two while joint; nobody for a server
-/// that was told of no cluster yet.
+/// The quorums of a configuration.
+///
+/// It has one voter set, two during joint consensus, or none for a server that has not joined a
+/// cluster yet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Deciding {
-    /// The entry; 0 at the beginning.
+    /// Index of the configuration entry, or 0 for the initial configuration.
     pub(super) index: Index,
-    /// A hash of everything that the configuration says.
+    /// Hash of the entire configuration.
     pub(super) hash: u64,
     members: Option<Voters>,
     outgoing: Option<Voters>,
@@ -103,36 +104,36 @@ impl Deciding {
         self.members.into_iter().chain(self.outgoing)
     }
 
-    /// Whether these servers elect a leader.
+    /// Returns whether `servers` contains an election quorum.
     pub(super) fn elects(&self, servers: Servers) -> bool {
         let enough = |set: Voters| (set.bits & servers).count_ones() >= set.election;
         self.members.is_some() && self.sets().all(enough)
     }
 
-    /// Whether these servers commit what they hold.
+    /// Returns whether `servers` contains a commit quorum.
     pub(super) fn commits(&self, servers: Servers) -> bool {
         let enough = |set: Voters| (set.bits & servers).count_ones() >= set.commit;
         self.members.is_some() && self.sets().all(enough)
     }
 
-    /// Whether this may follow the other in one step (dissertation 4.1, 4.3).
+    /// Returns whether this configuration may directly follow `before` (dissertation 4.1, 4.3).
     pub(super) fn may_follow(&self, before: &Deciding) -> bool {
         match (before.outgoing, self.outgoing) {
-            // One server at a time.
+            // Single-server change.
             (None, None) => match (before.members, self.members) {
                 (Some(old), Some(new)) => old.differences(new) <= 1,
                 _ => false,
             },
-            // Into the joint configuration, from its outgoing half.
+            // Entering joint consensus: the outgoing half must be the old configuration.
             (None, Some(outgoing)) => before.members == Some(outgoing),
-            // Out of it, into its other half.
+            // Leaving joint consensus: the result must be the incoming half.
             (Some(_), None) => before.members == self.members,
             (Some(_), Some(_)) => false,
         }
     }
 
-    /// Whether a quorum of the one and a quorum of the other can be disjoint: if
-    /// no set of the one is bound to meet a set of the other.
+    /// Returns whether the two configurations can have disjoint quorums. This is the case unless
+    /// some pair of their voter sets always overlaps.
     pub(super) fn overlap_hazard(&self, other: &Deciding) -> bool {
         let alive = self.members.is_some() && other.members.is_some();
         alive
@@ -142,8 +143,8 @@ impl Deciding {
     }
 }
 
-/// The configurations of a log, in order; the first is what the server began
-/// with, or what its snapshot says.
+/// The configurations in a log, in order. The first is the server's initial configuration, or that
+/// of its snapshot.
 #[derive(Clone, Debug)]
 pub(super) struct Configurations(Arc<Vec<Deciding>>);
 
@@ -156,7 +157,8 @@ impl Configurations {
         Arc::make_mut(&mut self.0).push(deciding);
     }
 
-    /// Says whether one was removed.
+    /// Removes the configurations from index `first` onwards, always keeping the oldest. Returns
+    /// whether any was removed.
     pub(super) fn truncate_from(&mut self, first: Index) -> bool {
         let removes = self.0.len() > 1 && self.latest().index >= first;
         if removes {
@@ -166,7 +168,7 @@ impl Configurations {
         removes
     }
 
-    /// Only this one is known: it came with a snapshot.
+    /// Replaces all configurations with the one from a snapshot.
     pub(super) fn reset(&mut self, deciding: Deciding) {
         let list = Arc::make_mut(&mut self.0);
         list.clear();
@@ -178,13 +180,13 @@ impl Configurations {
         last.expect("one is always kept")
     }
 
-    /// The one that counts at this entry.
+    /// Returns the configuration in effect at `index`.
     pub(super) fn at(&self, index: Index) -> &Deciding {
         let before = self.0.iter().rev().find(|known| known.index <= index);
         before.unwrap_or(&self.0[0])
     }
 
-    /// Those that count between two entries, the first one excluded.
+    /// Returns the configurations with an index greater than `after` and at most `last`.
     pub(super) fn between(&self, after: Index, last: Index) -> impl Iterator<Item = &Deciding> {
         let place = self.0.partition_point(|known| known.index <= after);
         let rest = self.0[place..].iter();

@@ -1,5 +1,7 @@
-//! What the checks remember of logs: for each prefix one hash, so that two
-//! logs are compared up to an entry by comparing two numbers.
+//! Hash-chained copies of the servers' logs.
+//!
+//! Each entry stores a hash of the log up to and including itself, so two log prefixes can be
+//! compared in constant time.
 
 use std::collections::BTreeMap;
 
@@ -11,24 +13,24 @@ use crate::command::Command;
 use crate::digest::mix;
 use crate::world::hash_of;
 
-/// One entry as the checks know it.
+/// A log entry, reduced to its term and prefix hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct Record {
     pub(super) term: Term,
-    /// The hash of the log up to and including this entry.
+    /// Hash of the log up to and including this entry.
     pub(super) prefix: u64,
 }
 
-/// The hash of one entry.
+/// Returns the hash of a single entry, given the hash of its payload.
 pub(super) fn entry_hash(term: Term, payload: u64) -> u64 {
     mix(term.0, payload)
 }
 
-/// A log as the checks saw it grow and shrink.
+/// The checker's copy of a log.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Log {
     records: Chunked<Record>,
-    /// The last one, or that of no entry.
+    /// Copy of the last entry, or the default if the log is empty.
     end: Record,
 }
 
@@ -42,7 +44,7 @@ impl Log {
         self.records.get(place).copied()
     }
 
-    /// The end of the log.
+    /// Returns the index and term of the last entry.
     pub(super) fn last(&self) -> Position {
         Position {
             term: self.end.term,
@@ -50,7 +52,7 @@ impl Log {
         }
     }
 
-    /// The hash of the log up to an entry; `None` when it does not reach there.
+    /// Returns the hash of the log up to `index`, or `None` if the log is shorter than that.
     pub(super) fn prefix(&self, index: Index) -> Option<u64> {
         match index {
             Index::ZERO => Some(0),
@@ -58,7 +60,7 @@ impl Log {
         }
     }
 
-    /// Whether two logs agree up to an entry that both have.
+    /// Returns whether both logs reach `index` and are identical up to it.
     pub(super) fn agrees_with(&self, other: &Log, index: Index) -> bool {
         match (self.prefix(index), other.prefix(index)) {
             (Some(ours), Some(theirs)) => ours == theirs,
@@ -66,8 +68,8 @@ impl Log {
         }
     }
 
-    /// Whether this very entry stands in the log. Of what a witness does not know,
-    /// the term is compared.
+    /// Returns whether the log contains exactly this entry. If the payload is omitted, as for a
+    /// witness, only the term is compared.
     pub(super) fn has(&self, entry: &Entry<Command>) -> bool {
         let Some(record) = self.get(entry.index) else {
             return false;
@@ -98,26 +100,28 @@ impl Log {
     }
 }
 
-/// Every entry that was ever in any log, by index and term: the log up to it,
-/// and who holds it durably since a time when its term was the server's own.
+/// Every entry that has ever appeared in any log, keyed by index and term.
+///
+/// For each entry, this stores its prefix hash and the servers that persisted it while in the
+/// entry's term.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ghosts {
-    /// For each index, the first entry that was seen there.
+    /// First entry seen at each index.
     first: Chunked<Ghost>,
-    /// All others.
+    /// Entries of other terms seen at those indexes.
     others: BTreeMap<(Index, Term), Ghost>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Ghost {
     record: Record,
-    /// One bit per server.
+    /// Servers that persisted the entry while in its term.
     holders: Servers,
 }
 
 impl Ghosts {
-    /// Remembers an entry that appeared in a log. Log Matching: the log up to
-    /// it must be the one that was seen with it before.
+    /// Registers an entry that appeared in a log. Returns whether its prefix hash matches earlier
+    /// sightings of the same index and term (Log Matching).
     pub(super) fn agrees(&mut self, index: Index, record: Record) -> bool {
         let place = index.0 as usize - 1;
         if place == self.first.len() {
@@ -134,7 +138,7 @@ impl Ghosts {
         }
     }
 
-    /// What is known of this entry.
+    /// Looks up an entry by index and term.
     fn find(&self, index: Index, term: Term) -> Option<Record> {
         let first = self
             .first
@@ -144,7 +148,7 @@ impl Ghosts {
         first.filter(|record| record.term == term).or_else(others)
     }
 
-    /// Who holds an entry durably since its own term.
+    /// Returns the servers that persisted the entry while in its term.
     pub(super) fn holders(&self, index: Index, record: Record) -> Servers {
         let first = self.first.get(index.0 as usize - 1);
         let others = || self.others.get(&(index, record.term));
@@ -152,7 +156,7 @@ impl Ghosts {
         ghost.map_or(0, |ghost| ghost.holders)
     }
 
-    /// A server holds an entry durably. Says who holds it now.
+    /// Records that `server` persisted the entry, and returns the updated set of holders.
     pub(super) fn hold(&mut self, index: Index, record: Record, server: ServerId) -> Servers {
         let place = index.0 as usize - 1;
         let ghost = match self.first.get_mut(place) {
@@ -167,7 +171,8 @@ impl Ghosts {
     }
 }
 
-/// Appends an entry. What a witness does not know of it, others do.
+/// Appends `entry` to `log`. If the payload is omitted, as for a witness, reuses the hash seen in
+/// another server's log.
 pub(super) fn append(log: &mut Log, ghosts: &Ghosts, entry: &Entry<Command>) -> Record {
     if entry.payload == Payload::Omitted
         && let Some(known) = ghosts.find(entry.index, entry.term)

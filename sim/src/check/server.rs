@@ -1,4 +1,4 @@
-//! What the checks remember of one server, as it is seen from outside.
+//! The checker's record of each server, built from external observations.
 
 use raftworks_core::{HardState, Index, Position, Role, ServerId, Term};
 
@@ -6,22 +6,22 @@ use super::firsts::Firsts;
 use super::quorum::{Configurations, Deciding, Servers, bit};
 use super::records::Log;
 
-/// A server as it is after an event: what anybody may ask it.
+/// Publicly visible state of a server after an event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Seen {
-    /// Its current term.
+    /// Current term.
     pub(crate) term: Term,
-    /// Whom it voted for in that term.
+    /// Candidate that the server voted for in the current term.
     pub(crate) voted_for: Option<ServerId>,
-    /// What it is.
+    /// Current role.
     pub(crate) role: Role,
-    /// Its commitIndex.
+    /// Commit index.
     pub(crate) commit: Index,
-    /// Its lastApplied.
+    /// Index of the last applied entry.
     pub(crate) applied: Index,
-    /// Its last entry.
+    /// Index of the last log entry.
     pub(crate) last: Index,
-    /// Where the configuration stands that it goes by.
+    /// Log index of the configuration in use.
     pub(crate) configuration: Index,
 }
 
@@ -39,20 +39,21 @@ impl Default for Seen {
     }
 }
 
-/// What a leader believes of one follower.
+/// A leader's replication progress for one follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Followed {
-    /// The follower.
+    /// Id of the follower.
     pub(crate) id: ServerId,
-    /// Its matchIndex.
+    /// Highest index that the leader considers replicated on the follower.
     pub(crate) match_index: Index,
-    /// Its nextIndex.
+    /// Index of the next entry to send.
     pub(crate) next_index: Index,
-    /// Its word counts for nothing since it lost what it had acknowledged.
+    /// Whether the follower has lost entries that it had acknowledged, which voids those
+    /// acknowledgements.
     pub(crate) regressed: bool,
 }
 
-/// The votes that reached a candidate.
+/// Votes delivered to a candidate in its latest term.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Ballot {
     term: Term,
@@ -60,7 +61,7 @@ pub(super) struct Ballot {
 }
 
 impl Ballot {
-    /// A vote arrived.
+    /// Records a delivered vote, ignoring those from older terms.
     pub(super) fn add(&mut self, term: Term, voter: ServerId) {
         if term > self.term {
             *self = Ballot { term, votes: 0 };
@@ -70,45 +71,46 @@ impl Ballot {
         }
     }
 
-    /// The votes in this term.
+    /// Returns the votes received in `term`.
     pub(super) fn of(&self, term: Term) -> Servers {
         if term == self.term { self.votes } else { 0 }
     }
 }
 
-/// A leadership: what followers acknowledged, and what the leader makes of it.
+/// Acknowledgements sent to a leader during its term, used to validate its match indexes.
 #[derive(Clone, Debug)]
 pub(super) struct Leadership {
     pub(super) term: Term,
-    /// By follower.
+    /// State of each follower, indexed by server id minus one.
     followers: Vec<Acknowledged>,
-    /// How often all of them were looked at, and once more.
+    /// Number of the current pass over the followers. It starts at 1 so that a follower that was
+    /// never seen does not count as seen in the previous pass.
     looks: u64,
 }
 
-/// What one follower acknowledged.
+/// Acknowledgement state of one follower.
 #[derive(Clone, Copy, Debug, Default)]
 struct Acknowledged {
-    /// The largest index of which it did so truthfully.
+    /// Highest index that the follower has truthfully acknowledged.
     index: Index,
-    /// The matchIndex that was seen last.
+    /// Match index at the last observation.
     matched: Index,
-    /// The look in which that was.
+    /// Pass in which that observation was made.
     seen_in: u64,
 }
 
-/// What a leader believes of a follower, and what may be said of that.
+/// Result of checking a leader's progress for one follower (I16).
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Belief {
     pub(super) followed: Followed,
     pub(super) acknowledged: Index,
-    /// Its matchIndex before.
+    /// Match index at the previous observation.
     pub(super) before: Index,
-    /// The follower truthfully acknowledged as much.
+    /// Whether the follower has truthfully acknowledged at least the match index.
     pub(super) truthful: bool,
-    /// It takes nothing back.
+    /// Whether the match index did not decrease, or was allowed to.
     pub(super) monotonic: bool,
-    /// The nextIndex is one that there can be.
+    /// Whether the next index is above the match index and at most one past the end of the log.
     pub(super) in_range: bool,
 }
 
@@ -121,31 +123,32 @@ impl Leadership {
         }
     }
 
-    /// It starts anew, in this term.
+    /// Resets the state for a new term of leadership.
     pub(super) fn begin(&mut self, term: Term) {
         self.term = term;
         self.looks = 1;
         self.followers.fill(Acknowledged::default());
     }
 
-    /// This follower truthfully acknowledged the log up to here.
+    /// Records that a follower truthfully acknowledged the log up to `index`.
     pub(super) fn acknowledge(&mut self, follower: usize, index: Index) {
         let known = &mut self.followers[follower].index;
         *known = index.max(*known);
     }
 
-    /// All followers are about to be looked at.
+    /// Starts a new pass over the followers.
     pub(super) fn begin_look(&mut self) {
         self.looks += 1;
     }
 
-    /// Looks at one, and says what is to be said of it, if the cluster has it.
+    /// Checks the leader's progress for one follower. Returns `None` if the id is not in the
+    /// cluster.
     #[inline]
     pub(super) fn look_at(&mut self, followed: Followed, last: Index) -> Option<Belief> {
         let place = (followed.id.0 as usize).checked_sub(1)?;
         let known = self.followers.get_mut(place)?;
-        // A follower that lost its disk, or that came back after it had been
-        // removed, begins anew.
+        // The match index may restart if the follower lost its disk, or was removed and added
+        // again.
         let anew = followed.regressed || known.seen_in + 1 != self.looks;
         let before = std::mem::replace(&mut known.matched, followed.match_index);
         known.seen_in = self.looks;
@@ -161,31 +164,31 @@ impl Leadership {
     }
 }
 
-/// Everything that is remembered of one server.
+/// Everything that the checker tracks about one server.
 #[derive(Clone, Debug)]
 pub(super) struct ServerRecord {
-    /// Its log as its memory has it, and who decides by that.
+    /// In-memory log.
     pub(super) memory: Log,
     pub(super) configurations: Configurations,
-    /// Its log as its disk has it, and who decides by that.
+    /// Log on disk.
     pub(super) durable: Log,
     pub(super) durable_configurations: Configurations,
-    /// Its term and vote as its disk has them.
+    /// Term and vote on disk.
     pub(super) hard_state: HardState,
-    /// What it began with, and begins with again when its disk is empty.
+    /// Initial configuration, which applies again if the disk is erased.
     pub(super) first: Deciding,
-    /// Whom it voted for in each term.
+    /// Candidate that the server voted for in each term.
     pub(super) votes: Firsts<Term, ServerId>,
     pub(super) ballot: Ballot,
-    /// The request for a vote that it handles in this event.
+    /// Candidate, term and last log position of the vote request delivered in the current event.
     pub(super) asked: Option<(ServerId, Term, Position)>,
     pub(super) seen: Seen,
-    /// The last entry that its state machine applied or was restored with.
+    /// Index of the last entry that the state machine applied or was restored to.
     pub(super) applied: Index,
-    /// It keeps no commands, or did not when it applied its log.
+    /// Whether the state machine is incomplete because the server is or was a witness.
     pub(super) forgetful: bool,
     pub(super) leadership: Leadership,
-    /// Its configuration may have changed since it was last compared.
+    /// Whether the configuration may have changed since it was last checked.
     pub(super) configuration_due: bool,
 }
 
@@ -209,7 +212,7 @@ impl ServerRecord {
         }
     }
 
-    /// Its disk is empty.
+    /// Erases the disk and resets the in-memory state.
     pub(super) fn wipe(&mut self) {
         self.durable = Log::default();
         self.durable_configurations = Configurations::new(self.first);
@@ -217,7 +220,7 @@ impl ServerRecord {
         self.start();
     }
 
-    /// It starts from its disk: its memory is what that holds.
+    /// Resets the in-memory state to the contents of the disk, as a restart does.
     pub(super) fn start(&mut self) {
         self.memory = self.durable.clone();
         self.configurations = self.durable_configurations.clone();

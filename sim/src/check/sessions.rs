@@ -1,5 +1,5 @@
-//! What clients may rely on: their commands take effect once, and a repetition
-//! gets the first answer.
+//! Exactly-once check (I21): each command takes effect once, and a duplicate gets the original
+//! response.
 
 use raftworks_core::Index;
 
@@ -8,14 +8,14 @@ use crate::client::ClientId;
 use crate::command::{Command, Outcome};
 use crate::store::{Applied, hash_of_outcome};
 
-/// What applying a command came to.
+/// Summary of how a state machine handled a command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Effected {
-    /// The state machine took it for a new one, which may change the state.
+    /// Whether the state machine treated the command as new, rather than as a duplicate.
     pub(crate) changed: bool,
-    /// It took it for one whose answer the client has, and has none any more.
+    /// Whether the command was a duplicate whose cached response had already been discarded.
     pub(crate) forgotten: bool,
-    /// A hash of the answer.
+    /// Hash of the command's result.
     pub(crate) outcome: u64,
 }
 
@@ -29,25 +29,26 @@ impl From<&Applied> for Effected {
     }
 }
 
-/// What is wrong about a repetition.
+/// Incorrect handling of a duplicate command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Repetition {
-    /// It changed the state again.
+    /// The duplicate changed the state again.
     Changed,
-    /// It got another answer than the first time.
+    /// The duplicate got a different response than the original.
     Answered,
 }
 
-/// What is remembered of one client.
+/// The checker's record of one client session.
 #[derive(Clone, Debug, Default)]
 struct Session {
-    /// In which entry each of its commands took effect, and the answer.
+    /// Log index and result hash of each command that took effect, by sequence number.
     effects: Firsts<u64, (Index, u64)>,
-    /// Up to where it has said that it has the answers, in the log so far.
+    /// Lowest sequence number that the client still awaits a response to, according to the log so
+    /// far.
     unanswered: u64,
 }
 
-/// All clients.
+/// Sessions of all clients, indexed by client id.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sessions {
     clients: Vec<Session>,
@@ -62,15 +63,15 @@ impl Sessions {
         &mut self.clients[place]
     }
 
-    /// What took effect after this entry never did.
+    /// Forgets the commands that took effect after index `kept`.
     pub(super) fn give_up_after(&mut self, kept: Index) {
         for session in &mut self.clients {
             session.effects.retain(|&(index, _)| index <= kept);
         }
     }
 
-    /// A command is applied for the first time in this entry, where the state machine
-    /// took it for a new one or not, and gave this answer. Says what it should have done.
+    /// Records the first application of the entry at `index`, and checks that the state machine
+    /// deduplicated its command correctly.
     pub(super) fn applied(
         &mut self,
         command: &Command,

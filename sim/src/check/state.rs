@@ -1,5 +1,5 @@
-//! A server has done what an event made it do: I4, I6, I9, I14, I16, and whether
-//! the configuration counts that should (I18).
+//! Checks on a server's state at the end of an event: I4, I6, I9, I14, I16, and the use of the
+//! latest configuration (I18).
 
 use raftworks_core::{Configuration, Role, ServerId};
 
@@ -11,7 +11,7 @@ use super::violation::{ConfigurationRule, Detail};
 use super::{Checks, place};
 
 impl Checks {
-    /// A server is like this after an event.
+    /// Checks a server's state after an event against its previous state and the checker's records.
     pub(crate) fn observe(
         &mut self,
         server: ServerId,
@@ -120,7 +120,7 @@ impl Checks {
         });
     }
 
-    /// The configuration that a server goes by is the latest in its log.
+    /// Checks that the server uses the latest configuration in its log.
     pub(super) fn check_configuration(&mut self, server: ServerId, own: &Configuration) {
         let record = self.record_mut(server);
         record.configuration_due = false;
@@ -136,7 +136,7 @@ impl Checks {
     }
 }
 
-/// What a leader believes of a follower is not all as it should be.
+/// Reports the I16 violations in a leader's progress for one follower.
 #[cold]
 fn judge_follower(found: &mut Found, leader: ServerId, seen: Seen, belief: Belief) {
     let Followed {

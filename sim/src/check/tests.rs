@@ -1,5 +1,5 @@
-//! Each property fires on a history that violates it, at the right event, and
-//! not on one that does not.
+//! Tests that each property fails at the right event on a violating history, and holds on a valid
+//! one.
 
 mod clients;
 mod elections;
@@ -60,7 +60,7 @@ fn vote(term: u64, candidate: ServerId) -> HardState {
     }
 }
 
-/// A server as it looks from outside; its log's end is what the checks saw.
+/// Returns the observed state of a server, taking its last index from the checker's records.
 fn seen(checks: &Checks, server: ServerId, term: u64, role: Role) -> Seen {
     Seen {
         term: Term(term),
@@ -70,7 +70,7 @@ fn seen(checks: &Checks, server: ServerId, term: u64, role: Role) -> Seen {
     }
 }
 
-/// A server goes by the configuration that the cluster began with.
+/// Observes a server that uses the cluster's initial configuration.
 fn observe(checks: &mut Checks, server: ServerId, seen: Seen) {
     let servers = checks.servers.len() as u64;
     let all: Vec<u64> = (1..=servers).collect();
@@ -78,7 +78,7 @@ fn observe(checks: &mut Checks, server: ServerId, seen: Seen) {
     checks.observe(server, seen, &all, std::iter::empty());
 }
 
-/// A server of this term appends to its log, and its disk writes it.
+/// Appends and persists `entries` on a server that is in `term`.
 fn store(checks: &mut Checks, server: ServerId, term: u64, entries: &[Entry<Command>]) {
     let first = entries[0].index;
     checks.log_changed(server, Term(term), false, first, entries);
@@ -94,7 +94,7 @@ fn message(from: ServerId, to: ServerId, term: u64, body: Body<Command>) -> Mess
     }
 }
 
-/// A server votes for another one, durably, and the vote arrives.
+/// Persists a vote and delivers it to the candidate.
 fn votes(checks: &mut Checks, voter: ServerId, candidate: ServerId, term: u64) {
     checks.hard_state_durable(voter, vote(term, candidate));
     if voter != candidate {
@@ -105,7 +105,7 @@ fn votes(checks: &mut Checks, voter: ServerId, candidate: ServerId, term: u64) {
     }
 }
 
-/// A server wins an election with its own vote and that of another one.
+/// Elects `leader` with its own vote and that of `voter`.
 fn wins(checks: &mut Checks, leader: ServerId, voter: ServerId, term: u64) {
     votes(checks, leader, leader, term);
     votes(checks, voter, leader, term);
@@ -114,7 +114,7 @@ fn wins(checks: &mut Checks, leader: ServerId, voter: ServerId, term: u64) {
     observe(checks, leader, view);
 }
 
-/// A command took effect.
+/// Returns the summary of a newly executed command.
 fn changes() -> Effected {
     Effected {
         changed: true,
@@ -123,7 +123,7 @@ fn changes() -> Effected {
     }
 }
 
-/// A command was taken for a repetition, and answered as before.
+/// Returns the summary of a duplicate that got the original response.
 fn repeats() -> Effected {
     Effected {
         changed: false,
@@ -131,13 +131,13 @@ fn repeats() -> Effected {
     }
 }
 
-/// What was found, whatever it is.
+/// Returns all violations.
 fn found(checks: &Checks) -> Vec<(Property, Detail)> {
     let violations = checks.violations().iter();
     violations.map(|v| (v.property, v.detail)).collect()
 }
 
-/// What was found of one property.
+/// Returns the violations and warnings of one property.
 fn of(checks: &Checks, property: Property) -> Vec<Detail> {
     let all = checks.violations().iter().chain(checks.warnings());
     let all = all.filter(|v| v.property == property);
@@ -160,7 +160,7 @@ fn every_property_has_a_number_a_name_and_a_key_of_its_own() {
     );
 }
 
-/// What was looked at is counted, so that "no violation" means something.
+/// Without these counts, "no violations" could mean that nothing was checked.
 #[test]
 fn evaluations_are_counted() {
     let mut checks = checks_of(3);
@@ -174,7 +174,6 @@ fn evaluations_are_counted() {
     assert_eq!(count(Property::LogMatching), 0);
 }
 
-/// A violation names the event in which it happened, and is kept once.
 #[test]
 fn a_violation_names_its_event_and_is_kept_once() {
     let mut checks = checks_of(3);

@@ -1,4 +1,4 @@
-//! How it is told that a property failed.
+//! Descriptions of property violations.
 
 use std::fmt;
 
@@ -8,373 +8,373 @@ use super::property::Property;
 use crate::client::ClientId;
 use crate::finding::Finding;
 
-/// A moment at which a property failed.
+/// A failure of a property at a specific event.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Violation {
-    /// The property.
+    /// Property that failed.
     pub property: Property,
-    /// The event after which it failed.
+    /// Index of the event that caused the failure.
     pub event: u64,
-    /// When that was.
+    /// Virtual time of that event.
     pub time: Time,
-    /// What was seen.
+    /// Evidence for the violation.
     pub detail: Detail,
 }
 
-/// What a violation consists of.
+/// The evidence for a [`Violation`]: the kind of error, and the servers, terms and indexes
+/// involved.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Detail {
-    /// Two servers led one term.
+    /// Two servers were elected leader in the same term.
     TwoLeaders {
-        /// The term.
+        /// Term with two leaders.
         term: Term,
-        /// The one that was first.
+        /// Leader elected first.
         first: ServerId,
-        /// The other.
+        /// Leader elected second.
         second: ServerId,
     },
-    /// A leader removed entries.
+    /// A leader removed entries from its own log.
     LeaderRemoved {
-        /// The leader.
+        /// Leader that removed the entries.
         leader: ServerId,
-        /// Its term.
+        /// Term of the leader.
         term: Term,
-        /// The first entry that it removed.
+        /// Index of the first removed entry.
         index: Index,
     },
-    /// Two logs have this entry and differ at it or before it.
+    /// Two logs contain an entry with the same index and term, but differ at or before it.
     LogsDiffer {
-        /// The server whose log shows it.
+        /// Server whose log revealed the mismatch.
         server: ServerId,
-        /// The entry's index.
+        /// Index of the entry.
         index: Index,
-        /// The entry's term.
+        /// Term of the entry.
         term: Term,
     },
     /// A leader lacks an entry that was committed in an earlier term.
     LeaderLacks {
-        /// The leader.
+        /// Leader that lacks the entry.
         leader: ServerId,
-        /// Its term.
+        /// Term of the leader.
         term: Term,
-        /// The entry that it lacks.
+        /// Index of the missing entry.
         index: Index,
-        /// The term in which that was committed.
+        /// Term in which the entry was committed.
         committed_in: Term,
     },
-    /// Members were forced on a server that lacks entries which were committed: these are
-    /// lost on purpose.
+    /// A forced reconfiguration discarded committed entries that the surviving server did not have.
     GivenUp {
-        /// The server.
+        /// Server on which the configuration was forced.
         server: ServerId,
-        /// The first entry that is lost.
+        /// Index of the first lost entry.
         first: Index,
-        /// The last one.
+        /// Index of the last lost entry.
         last: Index,
     },
-    /// Two different entries were committed at one index.
+    /// Two different entries were committed at the same index.
     CommittedTwice {
-        /// The index.
+        /// Index of the conflict.
         index: Index,
-        /// The term in which the second one was committed.
+        /// Term in which the second entry was committed.
         term: Term,
     },
-    /// A server applied another entry than a server before it.
+    /// Two servers applied different entries at the same index.
     AppliedDifferently {
-        /// The server.
+        /// Server that applied its entry later.
         server: ServerId,
-        /// The index.
+        /// Index of the entry.
         index: Index,
     },
-    /// A server gave two votes in one term.
+    /// A server voted for two candidates in the same term.
     TwoVotes {
-        /// The server.
+        /// Server that voted twice.
         voter: ServerId,
-        /// The term.
+        /// Term of both votes.
         term: Term,
-        /// Whom it voted for first.
+        /// Candidate that received the first vote.
         first: ServerId,
-        /// Whom it voted for then.
+        /// Candidate that received the second vote.
         second: ServerId,
     },
-    /// A vote left that a crash would make its server forget.
+    /// A server sent a vote before persisting it.
     VoteNotDurable {
-        /// The server.
+        /// Server that cast the vote.
         voter: ServerId,
-        /// Whom it votes for: somebody else, or itself as it asks for votes.
+        /// Recipient of the vote. This is the voter itself if it was requesting votes.
         candidate: ServerId,
-        /// The term.
+        /// Term of the vote.
         term: Term,
     },
-    /// A server voted for a candidate whose log is less up to date.
+    /// A server voted for a candidate whose log is less up to date than its own.
     VoteForOutdated {
-        /// The server.
+        /// Server that granted the vote.
         voter: ServerId,
-        /// The candidate.
+        /// Candidate that received the vote.
         candidate: ServerId,
-        /// The end of the candidate's log, as it said.
+        /// Last log position of the candidate, according to its request.
         theirs: Position,
-        /// The end of the voter's log.
+        /// Last log position of the voter.
         own: Position,
     },
-    /// A server leads without a quorum of votes.
+    /// A server became leader without a quorum of votes.
     LeadsWithoutQuorum {
-        /// The server.
+        /// Server that became leader.
         leader: ServerId,
-        /// The term.
+        /// Term of the election.
         term: Term,
-        /// The votes that reached it, one bit per server, its own included.
+        /// Votes received, including its own, as a bit set in which bit 0 is server 1.
         votes: u128,
     },
-    /// A server's term went back, or is not what its disk says after a restart.
+    /// A server's term decreased, or differs from the persisted term after a restart.
     TermWrong {
-        /// The server.
+        /// Server whose term is wrong.
         server: ServerId,
-        /// The term.
+        /// New term.
         term: Term,
-        /// What it was before, or is on the disk.
+        /// Previous or persisted term.
         before: Term,
     },
-    /// A message left in a term that its sender's disk does not know.
+    /// A server sent a message in a term that it had not persisted.
     TermNotDurable {
-        /// The sender.
+        /// Sender of the message.
         server: ServerId,
-        /// The message's term.
+        /// Term of the message.
         term: Term,
-        /// The term on the disk.
+        /// Term on the sender's disk.
         durable: Term,
     },
-    /// A server took for committed what no majority stored in its own term.
+    /// A server advanced its commit index over entries that are not committed.
     CommitUnjustified {
-        /// The server.
+        /// Server that advanced its commit index.
         server: ServerId,
-        /// Its commitIndex.
+        /// New commit index of the server.
         commit: Index,
-        /// How far the log is really committed.
+        /// Index of the last entry that is actually committed.
         committed: Index,
     },
-    /// A server removed entries that it knew, or that are, committed.
+    /// A server removed entries that are committed, or that it considered committed.
     CommittedRemoved {
-        /// The server.
+        /// Server that removed the entries.
         server: ServerId,
-        /// The first entry that it removed.
+        /// Index of the first removed entry.
         index: Index,
-        /// Its commitIndex.
+        /// Commit index of the server.
         commit: Index,
-        /// How far the log is really committed.
+        /// Index of the last entry that is actually committed.
         committed: Index,
     },
-    /// Two state machines differ after the same entry.
+    /// Two state machines differ after applying the same entry.
     StatesDiffer {
-        /// The server whose state machine differs from the first one.
+        /// Server whose state differs from that of the first server to apply the entry.
         server: ServerId,
-        /// The entry.
+        /// Index of the entry.
         index: Index,
     },
-    /// lastApplied, commitIndex and the last entry are not in order.
+    /// A server violates `lastApplied` ≤ `commitIndex` ≤ last log index.
     IndicesOutOfOrder {
-        /// The server.
+        /// Server whose indexes are out of order.
         server: ServerId,
-        /// Its lastApplied.
+        /// Index of the last applied entry.
         applied: Index,
-        /// Its commitIndex.
+        /// Commit index.
         commit: Index,
-        /// Its last entry.
+        /// Index of the last log entry.
         last: Index,
     },
-    /// commitIndex or lastApplied went back while the server ran.
+    /// The `commitIndex` or `lastApplied` of a running server decreased.
     IndexWentBack {
-        /// The server.
+        /// Server whose index decreased.
         server: ServerId,
-        /// What it was.
+        /// Previous value.
         from: Index,
-        /// What it is.
+        /// New value.
         to: Index,
     },
-    /// A server applied an entry that is not the next one.
+    /// A server applied an entry that does not directly follow the previous one.
     AppliedOutOfTurn {
-        /// The server.
+        /// Server that applied the entry.
         server: ServerId,
-        /// The entry.
+        /// Index of the entry.
         index: Index,
-        /// The entry that it applied before.
+        /// Index of the previously applied entry.
         before: Index,
     },
-    /// A server acknowledged entries that its disk does not hold as the leader does.
+    /// A follower acknowledged entries that it has not persisted, or that differ from the leader's.
     AckUntrue {
-        /// The server.
+        /// Follower that sent the acknowledgement.
         server: ServerId,
-        /// The leader.
+        /// Leader that it was sent to.
         leader: ServerId,
-        /// The term.
+        /// Term of the acknowledgement.
         term: Term,
-        /// The entry up to which it claims to agree.
+        /// Index up to which the follower claimed to match.
         claimed: Index,
     },
-    /// A leader counts entries that the follower never acknowledged in its term.
+    /// A leader's `matchIndex` exceeds the index that the follower acknowledged in this term.
     MatchUntrue {
-        /// The leader.
+        /// Leader that tracks the follower.
         leader: ServerId,
-        /// The follower.
+        /// Follower being tracked.
         follower: ServerId,
-        /// What it counts.
+        /// The leader's `matchIndex` for the follower.
         match_index: Index,
-        /// What was acknowledged.
+        /// Highest index that the follower acknowledged.
         acknowledged: Index,
     },
-    /// A leader's matchIndex went back.
+    /// A leader's `matchIndex` for a follower decreased.
     MatchWentBack {
-        /// The leader.
+        /// Leader that tracks the follower.
         leader: ServerId,
-        /// The follower.
+        /// Follower being tracked.
         follower: ServerId,
-        /// What it was.
+        /// Previous `matchIndex`.
         from: Index,
-        /// What it is.
+        /// New `matchIndex`.
         to: Index,
     },
-    /// A leader's nextIndex is at or below matchIndex, or beyond the log's end.
+    /// A leader's `nextIndex` is at or below `matchIndex`, or more than one past the end of its
+    /// log.
     NextOutOfRange {
-        /// The leader.
+        /// Leader that tracks the follower.
         leader: ServerId,
-        /// The follower.
+        /// Follower being tracked.
         follower: ServerId,
-        /// The nextIndex.
+        /// The leader's `nextIndex` for the follower.
         next_index: Index,
-        /// The matchIndex.
+        /// The leader's `matchIndex` for the follower.
         match_index: Index,
-        /// The leader's last entry.
+        /// Index of the leader's last entry.
         last: Index,
     },
-    /// A server that was not elected sends AppendEntries.
+    /// A server sent `AppendEntries` in a term in which it was not elected.
     AppendFromStranger {
-        /// The server.
+        /// Sender of the request.
         server: ServerId,
-        /// The term.
+        /// Term of the request.
         term: Term,
     },
-    /// A leader sends entries that are not in its log.
+    /// A leader sent `AppendEntries` with entries that are not in its log.
     AppendNotInLog {
-        /// The leader.
+        /// Leader that sent the request.
         server: ServerId,
-        /// The term.
+        /// Term of the request.
         term: Term,
-        /// The first entry that is not.
+        /// Index of the first entry that does not match its log.
         index: Index,
     },
-    /// A configuration breaks a rule.
+    /// A server broke one of the rules for membership changes.
     ConfigurationBreaksRule {
-        /// The server.
+        /// Server that broke the rule.
         server: ServerId,
-        /// The entry of the configuration.
+        /// Index of the configuration entry.
         index: Index,
-        /// The rule.
+        /// Rule that was broken.
         rule: ConfigurationRule,
     },
-    /// Two configurations are alive that could decide without knowing of each other.
+    /// Two configurations in use at the same time have disjoint quorums.
     DisjointQuorums {
-        /// The server that has the one.
+        /// Leader that appended the new configuration.
         server: ServerId,
-        /// Its entry.
+        /// Index of the new configuration entry.
         index: Index,
-        /// The server that has the other.
+        /// Server that uses the other configuration.
         other: ServerId,
-        /// Its entry.
+        /// Index of the other configuration entry.
         other_index: Index,
     },
-    /// A snapshot is not what the log up to its last entry made.
+    /// A snapshot is inconsistent with the committed log.
     SnapshotWrong {
-        /// The server that took or installed it.
+        /// Server that took or installed the snapshot.
         server: ServerId,
-        /// The last entry that it covers.
+        /// Last entry that the snapshot covers.
         last: Position,
-        /// What differs.
+        /// Kind of inconsistency.
         what: SnapshotFault,
     },
-    /// A command changed a state machine again.
+    /// A command took effect more than once.
     ChangedTwice {
-        /// The client.
+        /// Client that sent the command.
         client: ClientId,
-        /// The number of its command.
+        /// Sequence number of the command.
         sequence: u64,
-        /// The entry that changed the state again.
+        /// Index of the entry that changed the state again.
         index: Index,
     },
-    /// A repeated command was answered differently, by the state machine or by that of
-    /// another server.
+    /// A command's result differs between two of its duplicates, or between two servers.
     AnsweredDifferently {
-        /// The client.
+        /// Client that sent the command.
         client: ClientId,
-        /// The number of its command.
+        /// Sequence number of the command.
         sequence: u64,
-        /// The entry that repeats it.
+        /// Index of the entry with the differing result.
         index: Index,
     },
-    /// A client was told of a write that never changed anything.
+    /// A client received a success response for a command that was never applied.
     AnsweredWithoutEffect {
-        /// The client.
+        /// Client that sent the command.
         client: ClientId,
-        /// The number of its command.
+        /// Sequence number of the command.
         sequence: u64,
     },
-    /// A write took effect before one that was answered before it began.
+    /// A write took effect before another write that completed before it began.
     WriteOutOfOrder {
-        /// The client.
+        /// Client that sent the write.
         client: ClientId,
-        /// The number of its command.
+        /// Sequence number of the write.
         sequence: u64,
-        /// Where it took effect.
+        /// Index at which the write took effect.
         index: Index,
-        /// The entry of the other write.
+        /// Index of the write that it should have followed.
         after: Index,
     },
-    /// The run was stopped.
+    /// The run was aborted.
     Stopped(Finding),
-    /// A client was told something else than the log says.
+    /// A response contradicts the committed log.
     WrongAnswer {
-        /// The client.
+        /// Client that received the response.
         client: ClientId,
-        /// Its operation's number.
+        /// Sequence number of the operation.
         sequence: u64,
-        /// The entry that it is about, or the last one that a read could see.
+        /// Index of the command's entry or, for a read, the last index that the server had applied.
         index: Index,
     },
-    /// No order of the operations on a key explains all answers.
+    /// The history of a key has no valid linearization.
     NoOrder {
-        /// The client whose answer made that certain.
+        /// Client whose response revealed the violation.
         client: ClientId,
-        /// Its operation's number.
+        /// Sequence number of the operation.
         sequence: u64,
     },
-    /// A client read an older state than somebody was told of before it asked.
+    /// A read missed a write that a client had observed before the read began.
     StaleRead {
-        /// The client.
+        /// Client that issued the read.
         client: ClientId,
-        /// The entry that it should have seen.
+        /// Index of the write that the read should have seen.
         missed: Index,
-        /// What the server that answered had applied.
+        /// Last index that the responding server had applied.
         applied: Index,
     },
 }
 
-/// A rule for configurations (dissertation, chapter 4).
+/// A rule for membership changes (dissertation, chapter 4).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ConfigurationRule {
-    /// The change before must be committed.
+    /// The previous change must be committed before the next one begins.
     OneAtATime,
-    /// A leader must have committed an entry of its own term first.
+    /// A leader must commit an entry from its own term before it changes the configuration.
     OwnTermFirst,
-    /// Without joint consensus, one voter changes at a time; a joint configuration
-    /// goes from its first half to its second.
+    /// Without joint consensus, a change adds or removes at most one voter. A joint configuration
+    /// must lead from its outgoing half to its incoming half.
     OneVoter,
-    /// A joint configuration must be committed before it ends.
+    /// A joint configuration must be committed before the leader leaves it.
     JointCommitted,
-    /// The latest configuration in the log is the one that counts.
+    /// A server uses the latest configuration in its log, whether or not it is committed.
     CountsWhenAppended,
 }
 
 impl ConfigurationRule {
-    /// What is wrong when it is broken.
+    /// Describes a violation of this rule.
     pub(super) fn broken(self) -> &'static str {
         match self {
             ConfigurationRule::OneAtATime => "the configuration before it is not committed",
@@ -392,23 +392,23 @@ impl ConfigurationRule {
     }
 }
 
-/// What is wrong with a snapshot.
+/// The way in which a snapshot is inconsistent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SnapshotFault {
-    /// Its last entry is not committed, or is another one.
+    /// Its last entry is not in the committed log.
     LastEntry,
-    /// Its configuration is another one.
+    /// Its configuration differs from the committed one at its last index.
     Configuration,
-    /// Its state machine is another one.
+    /// Its state differs from the result of applying the log.
     State,
-    /// It lowers commitIndex or lastApplied.
+    /// Installing it lowers `commitIndex` or `lastApplied`.
     LowersIndices,
-    /// The log that goes on after it is of another history.
+    /// The entries retained after it belong to a conflicting log.
     Suffix,
 }
 
 impl SnapshotFault {
-    /// The same in words.
+    /// Describes the inconsistency.
     pub(super) fn words(self) -> &'static str {
         match self {
             SnapshotFault::LastEntry => "no such entry is committed",

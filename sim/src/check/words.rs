@@ -1,4 +1,4 @@
-//! What was seen when a property failed, in words.
+//! Human-readable messages for violations.
 
 use std::fmt;
 

@@ -1,5 +1,5 @@
-//! From a history to a search, and from what the search found back to the
-//! operations.
+//! Runs the linearizability search on one key of a [`History`], and maps the result back to
+//! operation numbers.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,20 +9,19 @@ use crate::client::Invocation;
 use crate::command::{Change, Outcome};
 use crate::linearizability::{Call, Search, Step, Value, Verdict};
 
-/// Whether clients could tell that something is wrong.
+/// Result of a linearizability check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Told {
-    /// Some order of the operations explains every answer.
+    /// Some sequential order of the operations explains every response.
     Linearizable,
-    /// No order does.
+    /// No sequential order explains every response.
     NotLinearizable,
-    /// Nobody knows: the search was too long, or the history has forgotten
-    /// its beginning.
+    /// The search ran out of steps, or the oldest operations have been evicted from the history.
     Unknown,
 }
 
 impl Told {
-    /// In one word, for programs.
+    /// Returns a stable, machine-readable name.
     pub fn name(self) -> &'static str {
         match self {
             Told::Linearizable => "linearizable",
@@ -32,35 +31,36 @@ impl Told {
     }
 }
 
-/// What was found out about the operations on one key. They are named by their
-/// numbers in the history.
+/// Result of the linearizability search for one key. Operations are identified by their numbers in
+/// the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Explanation {
-    /// Whether clients could tell.
+    /// Whether the key's history is linearizable, is not, or is undecided.
     pub told: Told,
-    /// The longest order that explains the answers in it.
+    /// Longest valid partial linearization found.
     pub order: Vec<u64>,
-    /// The operation whose answer nothing explains after that.
+    /// Operation whose response cannot be explained after `order`, if the history is not
+    /// linearizable.
     pub stuck: Option<u64>,
-    /// The operation that made it impossible: the last change in the order.
+    /// Last write in `order`, which conflicts with the `stuck` operation.
     pub conflict: Option<u64>,
-    /// How many steps the search took.
+    /// Number of search steps taken.
     pub steps: u64,
 }
 
-/// A search through the operations on one key, done step by step.
+/// A resumable linearizability search over the operations on one key.
 #[derive(Clone, Debug)]
 pub struct Investigation {
     numbers: Vec<u64>,
     calls: Vec<Call>,
     search: Search,
-    /// Whether the history knows how it began.
+    /// Whether the history still contains its oldest operations.
     complete: bool,
 }
 
 impl Investigation {
-    /// Of the operations on this key. Reads that may be of any age are left out:
-    /// their clients were told so.
+    /// Prepares a search over the operations on `key`. Stale reads are excluded, since they make no
+    /// guarantee.
     pub fn new(history: &History, key: &str) -> Investigation {
         let mut values = Values::default();
         let mut numbers = Vec::new();
@@ -86,17 +86,17 @@ impl Investigation {
         }
     }
 
-    /// The operations that are searched, as the search takes them.
+    /// Returns the operations in the form that the search uses.
     pub fn calls(&self) -> &[Call] {
         &self.calls
     }
 
-    /// Their numbers in the history, in the same order.
+    /// Returns the history number of each element of [`Self::calls`].
     pub fn numbers(&self) -> &[u64] {
         &self.numbers
     }
 
-    /// Goes on for so many steps. Says what was found, if it came to its end.
+    /// Runs at most `budget` steps. Returns the result, or `None` if the search has not finished.
     pub fn step(&mut self, budget: u64) -> Option<Explanation> {
         if !self.complete {
             return Some(self.explain(&self.search.verdict()));
@@ -105,7 +105,8 @@ impl Investigation {
         Some(self.explain(&verdict))
     }
 
-    /// Goes on for so many steps at most, and says what is known then.
+    /// Runs at most `budget` steps and returns the result, which is unknown if the search has not
+    /// reached a verdict.
     pub fn finish(&mut self, budget: u64) -> Explanation {
         match self.step(budget) {
             Some(explanation) => explanation,
@@ -139,7 +140,7 @@ impl Investigation {
     }
 }
 
-/// Values as numbers: 0 is none.
+/// Interns string values as integers. Zero stands for an unset key.
 #[derive(Default)]
 struct Values(BTreeMap<Arc<str>, Value>);
 
@@ -151,7 +152,8 @@ impl Values {
     }
 }
 
-/// What an operation did, if it can matter.
+/// Converts a record to a register operation. Returns `None` for failed operations and for reads
+/// without a response.
 fn step_of(record: &Record, values: &mut Values) -> Option<Step> {
     let outcome = match &record.end {
         End::Answered { outcome, .. } => Some(outcome),

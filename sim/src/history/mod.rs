@@ -1,9 +1,8 @@
-//! What clients asked for and what they were told: the history by which they
-//! would judge the cluster.
+//! History of client operations, which is the input to the linearizability check.
 //!
-//! Every operation is one record, from the moment when its client first asks.
-//! Records are kept in shared chunks, so that a checkpoint costs a few pointers,
-//! and the oldest are forgotten when there are very many.
+//! Each operation has one record, created when its client first sends it. Records are stored in
+//! shared chunks, so a checkpoint copies only a few pointers. The oldest records are evicted in
+//! very long runs.
 
 mod investigation;
 mod window;
@@ -15,62 +14,61 @@ use crate::command::{Command, Outcome};
 pub use investigation::{Explanation, Investigation, Told};
 use window::Window;
 
-/// A moment of a run.
+/// A position in a run: an event index and its time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Moment {
-    /// The number of the event.
+    /// Index of the event.
     pub event: u64,
-    /// Its time.
+    /// Virtual time of the event.
     pub time: Time,
 }
 
-/// How an operation ended, as its client saw it.
+/// Status of an operation, as seen by its client.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum End {
-    /// The client waits for an answer.
+    /// The client is still waiting for a response.
     Open,
-    /// The client was answered.
+    /// The client received a successful response.
     Answered {
-        /// When.
+        /// Arrival of the response.
         at: Moment,
-        /// By which server.
+        /// Server that responded.
         by: ServerId,
-        /// What it was told.
+        /// Result in the response.
         outcome: Outcome,
-        /// The entry of the log, or what the server had applied when it read.
+        /// Log index of the command or, for a read, the last index that the server had applied.
         index: Index,
     },
-    /// The client gave up. It does not know what became of the operation, which
-    /// may take effect even now.
+    /// The client gave up without learning the result. The operation may still take effect.
     GivenUp {
-        /// When.
+        /// Position at which the client gave up.
         at: Moment,
     },
-    /// The client was told that the operation has failed: it never took effect, and
-    /// never will.
+    /// The client was told that the operation failed, meaning that it did not and never will take
+    /// effect.
     Failed {
-        /// When.
+        /// Arrival of the response.
         at: Moment,
-        /// By which server.
+        /// Server that responded.
         by: ServerId,
     },
 }
 
-/// What a command did, by the first state machine that applied it.
+/// Effect of a command, recorded when the first server applies it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TookEffect {
-    /// In which entry.
+    /// Log index at which the command took effect.
     pub index: Index,
-    /// What it came to.
+    /// Result of the command.
     pub outcome: Outcome,
-    /// When.
+    /// Position at which the command was first applied.
     pub at: Moment,
 }
 
-/// The most servers that a record names.
+/// Maximum number of contacted servers to retain per operation.
 const MAX_ASKED: usize = 6;
 
-/// The servers that a client asked for one thing: the latest, in order.
+/// The servers that a client most recently contacted for one operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Asked {
     servers: [u8; MAX_ASKED],
@@ -87,43 +85,44 @@ impl Asked {
         self.count += 1;
     }
 
-    /// How often the client asked.
+    /// Returns the total number of attempts.
     pub fn count(&self) -> u32 {
         self.count
     }
 
-    /// Whom, at the end.
+    /// Returns the servers of the last six attempts at most, oldest first.
     pub fn servers(&self) -> impl Iterator<Item = ServerId> + '_ {
         let kept = self.servers.iter().take(self.count as usize);
         kept.map(|&id| ServerId(u64::from(id)))
     }
 }
 
-/// One operation of one client.
+/// History record of one client operation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Record {
-    /// Counts the operations of a run from 0.
+    /// Number of the operation within the run, starting at 0.
     pub number: u64,
-    /// Whose it is.
+    /// Client that issued the operation.
     pub client: ClientId,
-    /// What the client asked for.
+    /// Requested operation.
     pub invocation: Invocation,
-    /// When the client first asked.
+    /// Position at which the client first sent the request.
     pub invoked: Moment,
-    /// Whom it asked.
+    /// Servers that the client contacted.
     pub asked: Asked,
-    /// What a command did, once it is applied anywhere.
+    /// Effect of the command, once any server has applied it.
     pub effect: Option<TookEffect>,
-    /// How it ended.
+    /// Current status of the operation.
     pub end: End,
-    /// The latest change of the key that anybody was told of before it began.
+    /// Index of the latest write to the key that any client had observed before this operation
+    /// began.
     pub(crate) must_see: Index,
-    /// The latest entry that was answered before it began.
+    /// Highest index of any command that had completed before this operation began.
     pub(crate) must_follow: Index,
 }
 
 impl Record {
-    /// Whether the client wanted whatever a server had, however old.
+    /// Returns whether this is a stale read, which may return a value of any age.
     pub fn is_stale_read(&self) -> bool {
         matches!(
             self.invocation,
@@ -134,7 +133,7 @@ impl Record {
         )
     }
 
-    /// When the client was answered, if it was.
+    /// Returns the position at which the client received a success or failure response, if it has.
     pub fn returned(&self) -> Option<Moment> {
         match self.end {
             End::Answered { at, .. } | End::Failed { at, .. } => Some(at),
@@ -142,7 +141,7 @@ impl Record {
         }
     }
 
-    /// When it was over for its client, if it was.
+    /// Returns the position at which the client received a response or gave up, if it has.
     pub fn ended(&self) -> Option<Moment> {
         match self.end {
             End::Open => None,
@@ -151,41 +150,41 @@ impl Record {
     }
 }
 
-/// The operations of a run.
+/// The client operations of a run, in order of invocation.
 #[derive(Clone, Debug, Default)]
 pub struct History {
     records: Window<Record>,
-    /// For each client, the record of each of its operations.
+    /// Mapping from sequence number to operation number, for each client.
     clients: Vec<Window<u64>>,
 }
 
 impl History {
-    /// How many operations began.
+    /// Returns the number of operations invoked, including evicted ones.
     pub fn len(&self) -> u64 {
         self.records.end()
     }
 
-    /// Whether none did.
+    /// Returns whether no operation has been invoked.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// How many of the oldest are forgotten.
+    /// Returns the number of old operations that have been evicted.
     pub fn forgotten(&self) -> u64 {
         self.records.first()
     }
 
-    /// An operation.
+    /// Returns the operation with the given number, or `None` if it was evicted or does not exist.
     pub fn get(&self, number: u64) -> Option<&Record> {
         self.records.get(number)
     }
 
-    /// All operations that are remembered, as they began.
+    /// Returns the retained operations in order of invocation.
     pub fn records(&self) -> impl Iterator<Item = &Record> {
         self.records.iter()
     }
 
-    /// A client's operation with this number.
+    /// Looks up an operation by client and sequence number.
     pub fn of_client(&self, client: ClientId, sequence: u64) -> Option<&Record> {
         self.get(self.number_of(client, sequence)?)
     }
@@ -195,7 +194,7 @@ impl History {
         client.get(sequence.checked_sub(1)?).copied()
     }
 
-    /// A client asks for something for the first time.
+    /// Records the invocation of an operation and returns its number.
     pub(crate) fn begin(
         &mut self,
         client: ClientId,
@@ -209,7 +208,7 @@ impl History {
         if self.clients.len() <= place {
             self.clients.resize_with(place + 1, Window::default);
         }
-        // A client begins its operations in the order of their numbers.
+        // Clients invoke operations in sequence order, so this only ever appends.
         while self.clients[place].end() < invocation.sequence() {
             self.clients[place].push(number);
         }
@@ -227,15 +226,15 @@ impl History {
         number
     }
 
-    /// A client asks this server.
+    /// Records an attempt sent to `server`.
     pub(crate) fn asks(&mut self, number: u64, server: ServerId) {
         if let Some(record) = self.records.get_mut(number) {
             record.asked.push(server);
         }
     }
 
-    /// A command is applied for the first time. Says whether its client had asked
-    /// for it, as far as is remembered.
+    /// Records the first application of a command. Returns `false` if the history has no matching
+    /// invocation.
     pub(crate) fn took_effect(&mut self, command: &Command, effect: TookEffect) -> bool {
         let number = self.number_of(command.client(), command.sequence());
         match number.and_then(|number| self.records.get_mut(number)) {
@@ -247,7 +246,7 @@ impl History {
         }
     }
 
-    /// What took effect after this entry never did.
+    /// Forgets the effects of all entries after index `kept`.
     pub(crate) fn give_up_after(&mut self, kept: Index) {
         for number in self.records.first()..self.records.end() {
             if let Some(record) = self.records.get_mut(number) {
@@ -257,7 +256,7 @@ impl History {
         }
     }
 
-    /// An operation is over.
+    /// Sets the final status of an operation.
     pub(crate) fn end(&mut self, number: u64, end: End) {
         if let Some(record) = self.records.get_mut(number) {
             record.end = end;

@@ -1,17 +1,16 @@
-//! A list that forgets its oldest elements, half of them at a time, and whose
-//! clones share what they have in common.
+//! Append-only list that bounds its size by evicting its older half. Clones share storage.
 
 use crate::chunked::Chunked;
 
-/// How many elements are kept at least, once there were as many.
+/// Capacity of each half, and so the minimum number of recent elements retained.
 const HALF: usize = 50_000;
 
-/// Elements are counted from 0 for ever, forgotten ones included.
+/// A sliding window over a sequence. Elements keep their indexes when older ones are evicted.
 #[derive(Clone, Debug)]
 pub(super) struct Window<T> {
     older: Chunked<T>,
     newer: Chunked<T>,
-    /// The number of the first element of `newer`.
+    /// Index of the first element of `newer`.
     middle: u64,
 }
 
@@ -26,12 +25,12 @@ impl<T> Default for Window<T> {
 }
 
 impl<T: Clone> Window<T> {
-    /// The number of the first element that is kept.
+    /// Returns the index of the oldest retained element.
     pub(super) fn first(&self) -> u64 {
         self.middle - self.older.len() as u64
     }
 
-    /// The number of the next element.
+    /// Returns the index that the next element will get.
     pub(super) fn end(&self) -> u64 {
         self.middle + self.newer.len() as u64
     }

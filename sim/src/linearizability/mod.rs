@@ -1,13 +1,25 @@
-//! Whether clients could tell: is there any order of their operations that
-//! explains all answers?
+//! Linearizability checker for a single register with read, write and compare-and-set.
 //!
-//! This is Wing and Gong's search with Lowe's memory. Operations are tried in
-//! the order in which they began; one that fits the register is taken out of
-//! the list, and put back when another turns out to have needed the place. A
-//! set of taken operations that led nowhere with the same value is not tried
-//! again. Since every operation is about one key, each key is searched alone.
+//! This is Wing and Gong's backtracking search with Lowe's memoization. It tries operations in
+//! order of invocation, linearizes one that is valid for the register's current value, and
+//! backtracks when it reaches the response of an operation that it has not linearized yet. Each
+//! combination of linearized operations and register value is explored only once. Every operation
+//! accesses a single key, so keys can be checked independently.
 //!
-//! The search stops after any number of steps and says that it does not know yet.
+//! The search takes a step budget. It can be resumed, and reports an unknown result until it has a
+//! verdict.
+//!
+//! ```
+//! use raftworks_sim::linearizability::{Call, Search, Step, Verdict};
+//!
+//! // The read begins after the write has completed, but finds the register unset.
+//! let history = [
+//!     Call { invoked: 0, returned: Some(1), step: Step::Write(7) },
+//!     Call { invoked: 2, returned: Some(3), step: Step::Read(0) },
+//! ];
+//! let verdict = Search::new(&history).finish(1_000);
+//! assert!(matches!(verdict, Verdict::NotLinearizable { .. }));
+//! ```
 
 mod search;
 mod values;
@@ -15,26 +27,27 @@ mod visited;
 
 pub use search::Search;
 
-/// A value of a register: 0 is no value, and equal numbers are equal values.
+/// A register value, interned as an integer. Zero means that the register is unset.
 pub type Value = u32;
 
-/// What an operation did to its register, and what its client was told.
+/// An operation on a register, together with the result that its client observed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Step {
-    /// It set the value. A write without an answer may also never happen.
+    /// A write of this value. A write without a response may or may not have taken effect.
     Write(Value),
-    /// It found this value.
+    /// A read that returned this value.
     Read(Value),
-    /// It found the first value and set the second.
+    /// A successful compare-and-set from the first value to the second.
     Swapped(Value, Value),
-    /// It expected the first value, found the second, and changed nothing.
+    /// A failed compare-and-set that expected the first value and found the second.
     Kept(Value, Value),
-    /// It has no answer: if it found the first value, it set the second.
+    /// A compare-and-set from the first value to the second, with no response.
     MaybeSwapped(Value, Value),
 }
 
 impl Step {
-    /// The value afterwards, if the operation can happen at this value.
+    /// Returns the register's value after the operation, or `None` if the observed result is
+    /// impossible when the register holds `value`.
     pub fn apply(self, value: Value) -> Option<Value> {
         match self {
             Step::Write(new) => Some(new),
@@ -46,45 +59,44 @@ impl Step {
     }
 }
 
-/// One operation of a history on one key.
+/// One operation in a register's history, with its real-time interval.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Call {
-    /// When it began.
+    /// Logical time of the invocation.
     pub invoked: u64,
-    /// When its client had the answer; `None` if it never had one. What
-    /// returned when another began, returned before that.
+    /// Logical time of the response, or `None` if there was none. A response precedes any
+    /// invocation with the same time.
     pub returned: Option<u64>,
-    /// What it did.
+    /// The operation and its observed result.
     pub step: Step,
 }
 
-/// What a search found.
+/// Result of a search. Operations are identified by their indexes in the searched slice.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// This order explains every answer. Operations are named by their places
-    /// in the history that was searched.
+    /// The history is linearizable.
     Linearizable {
-        /// The order.
+        /// A valid linearization.
         order: Vec<usize>,
     },
-    /// No order does.
+    /// The history is not linearizable.
     NotLinearizable {
-        /// The longest order that explains the answers in it.
+        /// Longest valid partial linearization found.
         order: Vec<usize>,
-        /// The operation that had to come next, at the latest, and cannot.
+        /// Operation that must be linearized next, but cannot be.
         stuck: usize,
-        /// The value that it would have found.
+        /// Value of the register after `order`.
         value: Value,
     },
-    /// The search was not finished.
+    /// The search has not reached a verdict.
     Unknown {
-        /// The longest order that was found so far.
+        /// Longest valid partial linearization found so far.
         order: Vec<usize>,
     },
 }
 
 impl Verdict {
-    /// In one word, for programs.
+    /// Returns a stable, machine-readable name.
     pub fn name(&self) -> &'static str {
         match self {
             Verdict::Linearizable { .. } => "linearizable",
@@ -93,7 +105,7 @@ impl Verdict {
         }
     }
 
-    /// The longest order that was found.
+    /// Returns the longest valid linearization found, which may be partial.
     pub fn order(&self) -> &[usize] {
         match self {
             Verdict::Linearizable { order }

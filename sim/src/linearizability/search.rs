@@ -1,59 +1,59 @@
-//! The search: a linked list of beginnings and ends, a stack of what was taken
-//! out of it, and a memory of what led nowhere.
+//! Backtracking search for a linearization.
 //!
-//! It also looks ahead: a value that some answer still needs, and that no
-//! operation makes any more, must not be overwritten. That decides quickly when
-//! values are mostly different, and hides why; so when there is no order, a second
-//! search without looking ahead finds the longest one, within bounds.
+//! The search keeps a doubly linked list of invocation and response events, a stack of linearized
+//! operations, and a cache of visited states.
+//!
+//! It also prunes: it never overwrites a value that a remaining response needs and that no
+//! remaining operation writes. This is very effective when most values are distinct, but it hides
+//! the cause of a failure. So if no linearization exists, a second, bounded pass without pruning
+//! finds the longest partial one.
 
 use super::values::Values;
 use super::visited::Visited;
 use super::{Call, Step, Value, Verdict};
 
-/// The search for the longest order may take so many times the steps of the
-/// search before it,
+/// Total step limit for the diagnostic pass, as a multiple of the steps that the first pass took.
 const EXPLAINING: u64 = 4;
-/// and so many in any case.
+/// Lower bound on that limit.
 const MIN_EXPLAINING: u64 = 20_000;
 
-/// The end of the list, and an operation without an end.
+/// Sentinel for the end of the list, and for the response of an operation that has none.
 const NONE: u32 = u32::MAX;
 
-/// A beginning or an end of an operation, in the list of those that are not
-/// taken yet.
+/// An invocation or response event in the list of operations that are not linearized yet.
 #[derive(Clone, Copy, Debug)]
 struct Entry {
     operation: u32,
-    /// The end that belongs to this beginning; `NONE` if there is none, or if this
-    /// is an end itself.
+    /// Index of the matching response. `NONE` if there is none, or if this event is itself a
+    /// response.
     end: u32,
     is_end: bool,
     previous: u32,
     next: u32,
 }
 
-/// An operation that was taken.
+/// Stack frame for a linearized operation.
 #[derive(Clone, Copy, Debug)]
 struct Taken {
     entry: u32,
-    /// The value before it.
+    /// Value of the register before the operation.
     value: Value,
-    /// Whether it only looked. Such an operation fits here as well as anywhere
-    /// later, so that putting it back cannot help.
+    /// Whether the operation is read-only. Linearizing it now is as good as doing so later, so
+    /// backtracking need not try alternatives.
     forced: bool,
 }
 
-/// A search through one history of one key, done step by step.
+/// A resumable linearizability search over the history of one register.
 #[derive(Clone, Debug)]
 pub struct Search {
     steps: Vec<Step>,
-    /// The first entry is the head of the list.
+    /// Linked list of events. Element 0 is the head sentinel.
     entries: Vec<Entry>,
-    /// Where an operation is in its set: those with an answer, and those without.
+    /// For each operation, whether it has a response, and its bit in the corresponding bit set.
     bits: Vec<(bool, u32)>,
     answered: Vec<u64>,
     open: Vec<u64>,
-    /// How many operations with an answer are not taken.
+    /// Number of completed operations that are not linearized yet.
     left: usize,
     at: u32,
     value: Value,
@@ -61,20 +61,19 @@ pub struct Search {
     visited: Visited,
     values: Values,
     longest: Vec<u32>,
-    /// The operation that stopped the longest order, and the value there.
+    /// Operation that blocked the longest partial linearization, and the register's value at that
+    /// point.
     stuck: Option<(u32, Value)>,
     steps_done: u64,
-    /// Set when there is no order, and the search is for the longest one: until
-    /// so many steps are done.
+    /// Step limit for the diagnostic pass. Set once the history is known not to be linearizable.
     refuted: Option<u64>,
     finished: bool,
 }
 
 impl Search {
-    /// A search through these operations, in any order, on a register that has
-    /// no value at first.
+    /// Prepares a search over `calls`, which may be in any order. The register is initially unset.
     pub fn new(calls: &[Call]) -> Search {
-        // What has no answer and changes nothing need not be explained.
+        // A read-only operation without a response constrains nothing.
         let matters = |call: &Call| {
             call.returned.is_some() || !matches!(call.step, Step::Read(_) | Step::Kept(..))
         };
@@ -95,7 +94,7 @@ impl Search {
                 events.push((at, false, place));
             }
         }
-        // At one moment, ends come before beginnings.
+        // At equal times, responses sort before invocations.
         events.sort_unstable();
         let mut steps: Vec<Step> = calls.iter().map(|call| call.step).collect();
         let values = Values::new(&mut steps, calls);
@@ -154,8 +153,7 @@ impl Search {
         }
     }
 
-    /// Operations with an answer are numbered as they began, so that those taken
-    /// first fill the set from its front.
+    /// Assigns bits in order of invocation, so that the bit sets tend to fill from the front.
     fn number_in_order(&mut self) {
         let mut counts = [0_u32; 2];
         for entry in self.entries.iter().skip(1).filter(|entry| !entry.is_end) {
@@ -166,8 +164,7 @@ impl Search {
         }
     }
 
-    /// Goes on for so many steps. Says what was found, if the search came to its
-    /// end.
+    /// Runs at most `budget` steps. Returns the verdict, or `None` if the search has not finished.
     pub fn step(&mut self, budget: u64) -> Option<Verdict> {
         let mut steps = 0;
         while !self.finished && steps < budget {
@@ -179,17 +176,17 @@ impl Search {
         self.finished.then(|| self.verdict())
     }
 
-    /// Goes on for so many steps at most, and says what is known then.
+    /// Runs at most `budget` steps and returns the verdict so far.
     pub fn finish(&mut self, budget: u64) -> Verdict {
         self.step(budget).unwrap_or_else(|| self.verdict())
     }
 
-    /// How many steps it has done.
+    /// Returns the number of steps taken.
     pub fn steps(&self) -> u64 {
         self.steps_done
     }
 
-    /// What is known by now.
+    /// Returns the verdict so far.
     pub fn verdict(&self) -> Verdict {
         let places = |order: &[u32]| order.iter().map(|&place| place as usize).collect();
         if self.left == 0 {
@@ -223,14 +220,15 @@ impl Search {
         self.entries[0].next
     }
 
-    /// One step: takes an operation, passes it by, or puts one back.
+    /// Takes one step: linearizes an operation, skips it, or backtracks.
     fn advance(&mut self) {
         if self.refuted.is_some_and(|end| self.steps_done > end) {
             self.finished = true;
             return;
         }
         let Some(&entry) = self.entries.get(self.at as usize).filter(|e| !e.is_end) else {
-            // An end: its operation had to be taken before, and was not.
+            // Reached the response of an operation that is not linearized yet, so this branch
+            // fails.
             self.note_longest();
             self.put_back();
             return;
@@ -240,7 +238,7 @@ impl Search {
         let looks = matches!(step, Step::Read(_) | Step::Kept(..));
         let after = step.apply(before);
         let unanswered = entry.end == NONE;
-        // Without an answer, what changes nothing need not happen.
+        // An operation without a response need not be linearized if it changes nothing.
         let after = after.filter(|&after| !(unanswered && after == before));
         let after = after.filter(|&after| self.leaves_hope(step, before, after));
         if let Some(after) = after {
@@ -260,7 +258,8 @@ impl Search {
             }
             self.mark(entry.operation, false);
             if looks {
-                // It could have been taken, and what follows from that is known.
+                // The read-only operation is valid here, and the resulting state has already been
+                // explored.
                 self.put_back();
                 return;
             }
@@ -268,14 +267,14 @@ impl Search {
         self.at = entry.next;
     }
 
-    /// Whether nobody needs the value that is overwritten, or somebody still makes
-    /// it.
+    /// Returns whether the step survives pruning: the value it overwrites is no longer needed, or
+    /// can be written again.
     fn leaves_hope(&self, step: Step, before: Value, after: Value) -> bool {
         let needs_it = matches!(step, Step::Swapped(..));
         before == after || self.refuted.is_some() || self.values.can_lose(before, needs_it)
     }
 
-    /// Puts back what was taken last and had an alternative.
+    /// Undoes operations up to and including the latest one that has an alternative.
     fn put_back(&mut self) {
         while let Some(taken) = self.stack.pop() {
             let entry = self.entries[taken.entry as usize];
@@ -294,7 +293,8 @@ impl Search {
             self.finished = true;
             return;
         }
-        // Everything is as at the beginning.
+        // The search space is exhausted and the state is back to the initial one. Start the
+        // diagnostic pass.
         self.refuted = Some(
             self.steps_done
                 .saturating_mul(EXPLAINING)
@@ -326,7 +326,7 @@ impl Search {
         *word = if taken { *word | bit } else { *word & !bit };
     }
 
-    /// Takes a beginning and its end out of the list.
+    /// Unlinks an invocation and its response from the list.
     fn take_out(&mut self, place: u32) {
         for place in [place, self.entries[place as usize].end] {
             let Some(&Entry { previous, next, .. }) = self.entries.get(place as usize) else {
@@ -339,7 +339,7 @@ impl Search {
         }
     }
 
-    /// Puts them back, in the opposite order.
+    /// Relinks an invocation and its response, in the reverse order of unlinking.
     fn put_in(&mut self, place: u32) {
         for place in [self.entries[place as usize].end, place] {
             let Some(&Entry { previous, next, .. }) = self.entries.get(place as usize) else {

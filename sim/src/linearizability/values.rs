@@ -1,21 +1,20 @@
-//! The values of a history as small numbers, and how many of the operations
-//! that are not taken need or make each of them.
+//! Pruning support: counts how many of the remaining operations read or write each register value.
 
 use super::{Call, Step, Value};
 
-/// All values.
+/// Reader and writer counts per value, indexed by dense value id.
 #[derive(Clone, Debug)]
 pub(super) struct Values {
-    /// The values by their small numbers; the first is no value at all.
+    /// Original value of each dense id. Id 0 is the unset register.
     names: Vec<Value>,
-    /// How many operations with an answer must find it.
+    /// Number of remaining completed operations that must observe each value.
     needed: Vec<u32>,
-    /// How many operations can set it.
+    /// Number of remaining operations that can write each value.
     made: Vec<u32>,
 }
 
 impl Values {
-    /// Gives all values in these steps small numbers.
+    /// Rewrites the values in `steps` to dense ids, and counts their readers and writers.
     pub(super) fn new(steps: &mut [Step], calls: &[Call]) -> Values {
         let mut names: Vec<Value> = vec![0];
         for step in steps.iter() {
@@ -47,19 +46,19 @@ impl Values {
         values
     }
 
-    /// The value with this small number.
+    /// Returns the original value of a dense id.
     pub(super) fn name(&self, value: Value) -> Value {
         self.names.get(value as usize).copied().unwrap_or_default()
     }
 
-    /// Whether this value may be overwritten: by an operation that needs it itself,
-    /// or by another.
+    /// Returns whether `value` may be overwritten. `by_reader` is true if the overwriting operation
+    /// is itself one of its readers.
     pub(super) fn can_lose(&self, value: Value, by_need: bool) -> bool {
         let needed = self.needed[value as usize] - u32::from(by_need);
         needed == 0 || self.made[value as usize] > 0
     }
 
-    /// An operation is taken.
+    /// Removes a linearized operation from the counts.
     pub(super) fn take(&mut self, step: Step, answered: bool) {
         let (needs, makes) = needs_and_makes(step);
         if let Some(value) = needs.filter(|_| answered) {
@@ -70,7 +69,7 @@ impl Values {
         }
     }
 
-    /// It is not taken any more, or not yet.
+    /// Adds an operation to the counts, initially or when backtracking.
     pub(super) fn put_back(&mut self, step: Step, answered: bool) {
         let (needs, makes) = needs_and_makes(step);
         if let Some(value) = needs.filter(|_| answered) {
@@ -89,13 +88,13 @@ fn parts(step: Step) -> (Value, Option<Value>) {
     }
 }
 
-/// What must be there, and what is there afterwards.
+/// Returns the value that an operation must observe, and the value that it writes.
 fn needs_and_makes(step: Step) -> (Option<Value>, Option<Value>) {
     match step {
         Step::Write(a) => (None, Some(a)),
         Step::Read(a) | Step::Kept(_, a) => (Some(a), None),
         Step::Swapped(a, b) => (Some(a), Some(b)),
-        // Without an answer, nothing is needed.
+        // Without a response, the operation need not have observed anything.
         Step::MaybeSwapped(_, b) => (None, Some(b)),
     }
 }

@@ -1,17 +1,20 @@
-//! What a search has been through: sets of operations with the value after them.
+//! Cache of visited search states, each a set of linearized operations and the resulting register
+//! value.
 //!
-//! A set is kept without its full words at the front and its empty words at
-//! the back, so that a long history costs no more than what is open in it. Sets
-//! are compared in full: a hash decides nothing.
+//! The bit set of completed operations is stored without its leading all-ones words, and both sets
+//! without their trailing zero words. The size of a state therefore depends on the number of
+//! unresolved operations, not on the length of the history. States are compared in full, so hash
+//! collisions cannot affect the result.
 
 use super::Value;
 use crate::digest::{finish, mix};
 
-/// The sets, one after the other, and a table of where each begins.
+/// Hash set with linear probing, whose variable-length keys are stored back to back in `words`.
 #[derive(Clone, Debug)]
 pub(super) struct Visited {
     words: Vec<u64>,
-    /// Where a set begins in `words`, plus 1; 0 is a free place. A power of two.
+    /// Offset of each key in `words` plus one, or 0 for an empty slot. The length is a power of
+    /// two.
     table: Vec<u32>,
     count: usize,
     key: Vec<u64>,
@@ -27,7 +30,7 @@ impl Visited {
         }
     }
 
-    /// Notes a set down. Says whether it is new.
+    /// Inserts a state and returns whether it is new.
     pub(super) fn insert(&mut self, answered: &[u64], open: &[u64], value: Value) -> bool {
         self.make_key(answered, open, value);
         if self.count * 2 >= self.table.len() {
@@ -48,7 +51,8 @@ impl Visited {
         true
     }
 
-    /// Two words of lengths and value, then what is left of both sets.
+    /// Encodes a state into `self.key`: two header words with the value and lengths, then both
+    /// trimmed bit sets.
     fn make_key(&mut self, answered: &[u64], open: &[u64], value: Value) {
         let full = answered
             .iter()
@@ -85,7 +89,7 @@ impl Visited {
     }
 }
 
-/// Without the empty words at the end.
+/// Strips trailing zero words.
 fn trimmed(words: &[u64]) -> &[u64] {
     let used = words.iter().rposition(|&word| word != 0);
     &words[..used.map_or(0, |last| last + 1)]

@@ -1,42 +1,45 @@
-//! By when a healed core must have recovered: what follows from the settings.
+//! Time limits for recovery, derived from the cluster's settings.
 //!
-//! The time for a leader: with timeouts from T to T', another of the core's n
-//! servers times out within the window w that an election takes with a chance of
-//! at most (n-1)·w/(T'-T). So many rounds of T' are allowed that all of them fail
-//! with a chance of one in a billion.
+//! Suppose that election timeouts are uniform between T and T', that an election takes w, and that
+//! n servers are healed. A rival times out during an election with probability at most
+//! (n-1)·w/(T'-T). The limit allows enough rounds of length T' that all of them fail with a
+//! probability of at most one in a billion.
 //!
-//! That takes rounds as independent, which they are when candidates hear of each other. After a
-//! change of members, one may not ask another, or know it as a learner: then it may be a step
-//! ahead in every round, and the other wins only when its own timeout is the shorter one.
+//! This treats rounds as independent, which holds when the candidates request votes from each
+//! other. After a membership change, one candidate may not know another as a voter. It can then
+//! stay a term ahead in every round, and the other wins only when its own timeout is the shorter
+//! one.
 
 use raftworks_core::{Backoff, Config, ServerId};
 
 use crate::settings::{ClusterSettings, Pace, Span};
 use crate::world::Calm;
 
-/// The chance that a correct cluster misses the bound, in parts per 10^18.
+/// Accepted probability that a correct cluster misses the limit, in parts per 10^18.
 const FORGIVEN: u128 = 1_000_000_000;
 const WHOLE: u128 = 1_000_000_000_000_000_000;
 const MILLION: u64 = 1_000_000;
 
-/// What doubled timeouts grow to, as a multiple.
+/// Maximum factor by which exponential backoff multiplies a timeout.
 const MOST_DOUBLED: u64 = 64;
 
-/// How long each demand may take, in microseconds.
+/// Time limits for the liveness requirements, in microseconds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Bounds {
-    /// From the healing until a leader is acknowledged by the whole core.
+    /// Maximum time from healing until the whole healed quorum acknowledges a leader.
     pub leader_us: u64,
-    /// How long it must go on leading.
+    /// Minimum time for which that leader must remain leader.
     pub leads_us: u64,
-    /// From a client's question until its answer.
+    /// Maximum time from a client's request to its response.
     pub answer_us: u64,
-    /// From that leader until the whole core has applied what it had.
+    /// Maximum time from acknowledging the leader until all healed servers have applied the entries
+    /// it had then.
     pub convergence_us: u64,
 }
 
 impl Bounds {
-    /// The bounds for a core; `None` when nothing is promised.
+    /// Computes the limits for a healed quorum. Returns `None` if the settings do not guarantee
+    /// recovery.
     pub fn of(settings: &ClusterSettings, calm: &Calm, behind: &Behind) -> Option<Bounds> {
         if behind.strangers && !settings.options.own.is_empty() {
             return None;
@@ -63,12 +66,13 @@ impl Bounds {
         }
         let rounds = rounds_for(failing_ppm);
         let round_us = longest_us.max(timeout.max_us) + 4 * hop_us;
-        // An old leader may have to find out that it is alone, and a server that
-        // starts again with a lease keeps quiet for a while.
+        // An old leader may first have to notice that it has lost its quorum, and a restarted
+        // server must wait out its lease.
         let start_us = 2 * timeout.max_us;
         let steps = behind.entries + behind.snapshot_parts + 16;
         let Pace { apply_us, load_us } = settings.options.pace;
-        // Its own snapshot, one that was on its way, and the leader's latest.
+        // A server may load three snapshots: its own, one that was in flight, and the leader's
+        // latest.
         let load_us = 3 * load_us;
         let step_us = 2 * hop_us + settings.heartbeat_us + apply_us;
         let asking_us: u64 = settings.servers * 2;
@@ -80,7 +84,7 @@ impl Bounds {
             answer_us: asking_us * patience.max().unwrap_or(0)
                 + 16 * travels_us
                 + timeout.max_us
-                // Its entry may have to wait until the slowest has caught up.
+                // The client's entry may have to wait until the slowest follower has caught up.
                 + steps * step_us
                 + load_us,
             convergence_us: timeout.max_us + steps * step_us + load_us,
@@ -88,9 +92,11 @@ impl Bounds {
     }
 }
 
-/// Settings for all of a core that promise no more than what each has for itself: timeouts
-/// as long as the longest, drawn from a span as narrow as the narrowest. `None` when the
-/// heartbeats of one would come too late for another.
+/// Merges the per-server settings of the healed quorum into a worst case, with the longest election
+/// timeout and the narrowest range.
+///
+/// Returns `None` if one server's heartbeat interval is not below another's minimum election
+/// timeout.
 fn slowest(settings: &ClusterSettings, core: &[ServerId]) -> Option<ClusterSettings> {
     let configs: Vec<Config> = core.iter().map(|&id| settings.config_of(id)).collect();
     let all = || configs.iter();
@@ -111,18 +117,20 @@ fn slowest(settings: &ClusterSettings, core: &[ServerId]) -> Option<ClusterSetti
     (heartbeat_us < patience_us).then_some(slowest)
 }
 
-/// How far the slowest server of a core is behind.
+/// Replication lag of the slowest server in the healed quorum.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Behind {
-    /// Entries, counted in messages of one entry.
+    /// Number of entries to catch up on, assuming one entry per message.
     pub entries: u64,
-    /// The parts that a snapshot of the state machine has.
+    /// Number of chunks in a snapshot of the state machine.
     pub snapshot_parts: u64,
-    /// Some server of the core starts elections without asking another that does, too.
+    /// Whether one healed server can start elections without requesting a vote from another that
+    /// can also campaign.
     pub strangers: bool,
 }
 
-/// The spread of the timeouts of followers and candidates, and the longest one.
+/// Returns the narrowest range and the maximum of the follower and candidate timeouts, in
+/// microseconds.
 fn candidates_of(settings: &ClusterSettings) -> (u64, u64) {
     let timeout = settings.election_timeout;
     let (low, high, doublings) = match settings.options.backoff {
@@ -135,7 +143,8 @@ fn candidates_of(settings: &ClusterSettings) -> (u64, u64) {
     (spread, high * doublings)
 }
 
-/// The chance that a follower's timeout is shorter than that of a candidate.
+/// Returns the probability that a follower's timeout is shorter than a candidate's, in parts per
+/// million.
 fn overtakes_ppm(settings: &ClusterSettings) -> u64 {
     const SAMPLES: u64 = 64;
     let timeout = settings.election_timeout;
@@ -156,7 +165,8 @@ fn overtakes_ppm(settings: &ClusterSettings) -> u64 {
     sum / SAMPLES
 }
 
-/// How many rounds all fail only once in a billion times, if one fails with this chance.
+/// Returns the number of rounds needed for the probability that all of them fail to drop to one in
+/// a billion.
 fn rounds_for(failing_ppm: u64) -> u64 {
     let mut all_fail = WHOLE;
     let mut rounds = 0;

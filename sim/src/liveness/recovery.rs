@@ -1,16 +1,16 @@
-//! Whether a run that heals a core for good recovers, wherever in it that happens.
+//! Starts the liveness check whenever a run permanently heals a quorum.
 
 use super::{Liveness, Verdict};
 use crate::action::Action;
 use crate::event::EventKind;
 use crate::world::World;
 
-/// Follows a run from its beginning.
+/// Watches a run from its start, and checks liveness once a quorum is healed.
 #[derive(Clone, Debug, Default)]
 pub struct Recovery(Option<Liveness>);
 
 impl Recovery {
-    /// Looks at the cluster after an event.
+    /// Inspects the cluster after an event.
     pub fn observe(&mut self, world: &World) {
         let kind = world.last_event().map(|event| &event.kind);
         if let Some(EventKind::Acted {
@@ -26,7 +26,7 @@ impl Recovery {
                 | Action::CompareAndSet { .. }
                 | Action::SendAgain { .. }
                 | Action::Abandon => {}
-                // What is broken again promises nothing.
+                // Any other action may inject a new fault, which voids the guarantee.
                 _ if self.verdict().is_none() => self.0 = None,
                 _ => {}
             }
@@ -36,12 +36,12 @@ impl Recovery {
         }
     }
 
-    /// Whether a core was healed, and nothing is certain yet.
+    /// Returns whether a quorum has been healed and the verdict is still undecided.
     pub fn is_open(&self) -> bool {
         self.0.is_some() && self.verdict().is_none()
     }
 
-    /// What is certain, if a core was healed and the run went on for long enough.
+    /// Returns the verdict, if a quorum was healed and the run has continued for long enough.
     pub fn verdict(&self) -> Option<&Verdict> {
         self.0.as_ref().and_then(Liveness::verdict)
     }

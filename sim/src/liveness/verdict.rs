@@ -1,4 +1,4 @@
-//! What is demanded of a healed core, and how it is told.
+//! Liveness requirements for a healed quorum, and the results of checking them.
 
 use std::fmt;
 
@@ -6,25 +6,25 @@ use raftworks_core::{Index, Role, ServerId, Term, Time};
 
 use crate::scenario::Us;
 
-/// The property's name.
+/// Display name of the liveness property.
 pub const NAME: &str = "Liveness";
 
-/// One thing that is demanded.
+/// A condition that the healed quorum must reach in bounded time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Demand {
-    /// A leader that the whole core acknowledges.
+    /// All healed servers acknowledge one leader.
     Leader,
-    /// It goes on leading.
+    /// The leader stays in office for a minimum time.
     StableLeader,
-    /// Requests of clients that are made then are answered.
+    /// Requests sent after the leader was acknowledged receive responses.
     Answers,
-    /// The core applies the same, and its state machines are equal.
+    /// The healed servers catch up and their state machines agree.
     Convergence,
-    /// A joint configuration is left.
+    /// The leader leaves any joint configuration.
     LeavesJoint,
 }
 
-/// All demands, in the order in which they are looked at.
+/// All requirements, in the order in which they are reported.
 pub const DEMANDS: [Demand; 5] = [
     Demand::Leader,
     Demand::StableLeader,
@@ -45,33 +45,33 @@ impl fmt::Display for Demand {
     }
 }
 
-/// What was missing when a demand was not met in time.
+/// Details of a requirement that was not met in time.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Missing {
-    /// A leader.
+    /// No leader was acknowledged.
     Leader {
-        /// In how many microseconds.
+        /// Time limit, in microseconds.
         within_us: u64,
-        /// How often the cluster came back to one state, in a livelock.
+        /// Number of times the cluster returned to the same state, if it is livelocked.
         returns: Option<u32>,
-        /// What the servers of the core were instead, and in which terms.
+        /// Role and term of each healed server.
         roles: Vec<(ServerId, Role, Term)>,
     },
-    /// Answers to what was asked after this time.
+    /// A client received no response.
     Answers {
-        /// When that was.
+        /// Time from which requests counted.
         asked: Time,
-        /// In how many microseconds.
+        /// Time limit, in microseconds.
         within_us: u64,
     },
-    /// The same state everywhere.
+    /// The state machines did not converge.
     Convergence {
-        /// The entry up to which all should have applied.
+        /// Index that every healed server should have applied.
         last: Index,
-        /// Up to where the servers of the core had.
+        /// Last index that each healed server had applied.
         applied: Vec<(ServerId, Index)>,
     },
-    /// The end of a joint configuration, which this server leads.
+    /// This leader is still in a joint configuration.
     LeavesJoint(ServerId),
 }
 
@@ -117,37 +117,38 @@ impl fmt::Display for Missing {
     }
 }
 
-/// What became of a demand.
+/// Result of checking one requirement.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Outcome {
-    /// The demand.
+    /// Requirement that was checked.
     pub demand: Demand,
-    /// When it was met.
+    /// Time at which it was met, if it was.
     pub met_at: Option<Time>,
-    /// What was missing, if it was not.
+    /// Details of the failure, if it was not met.
     pub missing: Option<Missing>,
 }
 
-/// Whether the core recovered.
+/// Result of the liveness check.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Verdict {
-    /// When the core was healed.
+    /// Time at which the quorum was healed.
     pub since: Time,
-    /// The core.
+    /// Servers in the healed quorum.
     pub core: Vec<ServerId>,
-    /// The demands that were looked at, in order. The first that is not met ends it.
+    /// Results of the requirements that were met or missed, in order. The check stops at the first
+    /// miss.
     pub outcomes: Vec<Outcome>,
-    /// Nothing was demanded, because nothing is promised with these settings.
+    /// Whether the settings guarantee recovery. If not, nothing was required.
     pub promised: bool,
 }
 
 impl Verdict {
-    /// Whether everything that was demanded came.
+    /// Returns whether no requirement was missed.
     pub fn holds(&self) -> bool {
         self.missed().is_none()
     }
 
-    /// The demand that was not met.
+    /// Returns the result of the requirement that was missed, if any.
     pub fn missed(&self) -> Option<&Outcome> {
         let mut outcomes = self.outcomes.iter();
         outcomes.find(|outcome| outcome.met_at.is_none())

@@ -1,4 +1,4 @@
-//! What would help a cluster, as actions: each is tried on its outlook first.
+//! Suggests actions that would repair a cluster, ranked by their predicted effect on availability.
 
 use raftworks_core::{Mode, ServerId};
 
@@ -8,12 +8,15 @@ use crate::disk::DiskState;
 use crate::fault::{DiskFault, Fault};
 use crate::host::Host;
 
-/// The most that are offered.
+/// Maximum number of suggestions.
 const MOST: usize = 3;
 
 impl Outlook<'_> {
-    /// What would mend the cluster, the best first: what brings back a quorum by itself, or
-    /// the next leader, before what is only a part of it. Empty when nothing is wrong.
+    /// Returns up to three actions that would repair the cluster, best first, or none if it is
+    /// healthy.
+    ///
+    /// If the cluster is unavailable, actions that by themselves restore a quorum or allow an
+    /// election come before partial repairs.
     pub fn remedies(&self) -> Vec<Action> {
         let best = self.best_placed().and_then(|id| self.world.host(id));
         let members = best.map(|host| host.node().configuration());
@@ -40,7 +43,7 @@ impl Outlook<'_> {
         best
     }
 
-    /// What mends everything of its kind.
+    /// Returns the actions that repair all faults of one kind at once.
     fn for_all(&self) -> Vec<Action> {
         let hosts = self.world.hosts();
         let several = |is_it: fn(&Host) -> bool| hosts.iter().filter(|h| is_it(h)).count() > 1;
@@ -68,7 +71,7 @@ impl Outlook<'_> {
     }
 }
 
-/// What makes a server's own machine work again.
+/// Returns the action that repairs a server's disk, crash or pause, if it needs one.
 fn mend(host: &Host) -> Option<Action> {
     let who = Selector::Server(host.id());
     if host.disk().is_rotten() || (host.is_up() && stands(host)) {
@@ -85,7 +88,7 @@ fn stands(host: &Host) -> bool {
     matches!(host.disk().state(), DiskState::Stuck | DiskState::Full)
 }
 
-/// Lets a server count again that its leader does not believe any more.
+/// Returns an action that readmits a follower whose log regressed, if `host` has one.
 fn readmit(host: &Host) -> Option<Action> {
     let mut followers = host.node().followers();
     let forgetful = followers.find(|follower| follower.mode == Mode::Regressed)?;

@@ -1,5 +1,5 @@
-//! What clients asked for and were told, and whether some order explains it,
-//! under names that programs can rely on.
+//! Serializable client history and linearizability results. The field names are part of the JSON
+//! output and are stable.
 
 use serde::Serialize;
 
@@ -8,102 +8,102 @@ use crate::command::{Change, Outcome};
 use crate::history::{End, Explanation, Moment, Record};
 use crate::world::World;
 
-/// How many steps the search of each key may take for a report.
+/// Step budget of the linearizability search, per key.
 const SEARCH_STEPS: u64 = 5_000_000;
 
-/// One operation of one client.
+/// A client operation.
 #[derive(Serialize, Debug)]
 pub struct OperationReport {
-    /// Counts the operations of the run from 0.
+    /// Position among all operations of the run, starting at 0.
     pub number: u64,
-    /// Whose it is.
+    /// ID of the client.
     pub client: u32,
-    /// Counts the operations of the client from 1.
+    /// The client's sequence number for the operation, starting at 1.
     pub sequence: u64,
     /// `write`, `cas` or `read`.
     pub kind: &'static str,
-    /// Of a read: `index`, `lease`, `stale` or `log`.
+    /// Read mode: `index`, `lease`, `stale` or `log`. `None` for other operations.
     pub mode: Option<&'static str>,
-    /// The key.
+    /// The key that the operation accesses.
     pub key: String,
-    /// What a compare-and-set expected.
+    /// The value that a compare-and-set expects.
     pub expected: Option<String>,
-    /// The value to set.
+    /// The value to write.
     pub value: Option<String>,
-    /// When the client first asked.
+    /// Event and time at which the client first sent the request.
     pub invoked: MomentReport,
-    /// Whom it asked, the latest at the end.
+    /// Servers that the request was sent to, most recent last.
     pub asked: Vec<u64>,
-    /// How often it asked.
+    /// Number of times the request was sent.
     pub attempts: u32,
     /// `open`, `answered`, `given-up` or `failed`.
     pub end: &'static str,
-    /// When it was answered, or gave up.
+    /// Event and time at which the operation completed, failed or was abandoned.
     pub ended: Option<MomentReport>,
-    /// Which server answered.
+    /// The server that responded.
     pub by: Option<u64>,
-    /// What the client was told: `done`, `unequal`, `value` or `forgotten`.
+    /// Result returned to the client: `done`, `unequal`, `value` or `forgotten`.
     pub outcome: Option<&'static str>,
-    /// The value in that answer.
+    /// The value in the response.
     pub found: Option<String>,
-    /// The entry that the answer is about, or what a read could see.
+    /// Log index of the command, or the highest index visible to a read.
     pub index: Option<u64>,
-    /// The entry in which a command took effect, whether its client knows or not.
+    /// Log index at which the command took effect, whether or not the client learned of it.
     pub effect: Option<u64>,
 }
 
-/// A moment of a run.
+/// A point in a run.
 #[derive(Serialize, Debug)]
 pub struct MomentReport {
-    /// The number of the event.
+    /// Index of the event.
     pub event: u64,
-    /// Its time.
+    /// Simulated time, in microseconds.
     pub time_us: u64,
 }
 
-/// Whether clients could tell that something is wrong.
+/// Result of checking the client history for linearizability.
 #[derive(Serialize, Debug)]
 pub struct LinearizabilityReport {
     /// `linearizable`, `not-linearizable` or `unknown`.
     pub verdict: &'static str,
-    /// The keys whose answers the order of the log does not explain. If there are
-    /// none, that order is the proof.
+    /// Search results for the keys whose responses are inconsistent with log order. If this is
+    /// empty, the log order itself is a valid linearization.
     pub searched: Vec<SearchReport>,
-    /// The answers that it does not explain, as they arrived.
+    /// Responses that are inconsistent with log order, in order of arrival.
     pub suspicions: Vec<SuspicionReport>,
 }
 
-/// What a search through the operations on one key found.
+/// Result of searching for a linearization of the operations on one key.
 #[derive(Serialize, Debug)]
 pub struct SearchReport {
-    /// The key.
+    /// The key that was searched.
     pub key: String,
     /// `linearizable`, `not-linearizable` or `unknown`.
     pub verdict: &'static str,
-    /// The longest order that explains the answers in it, by their numbers.
+    /// Longest valid partial linearization, as operation numbers.
     pub order: Vec<u64>,
-    /// The operation whose answer nothing explains after that.
+    /// The operation whose response cannot be linearized after `order`.
     pub stuck: Option<u64>,
-    /// The operation that made it impossible.
+    /// The operation that conflicts with `stuck`.
     pub conflict: Option<u64>,
-    /// How many steps it took.
+    /// Number of search steps taken.
     pub steps: u64,
 }
 
-/// An answer that the order of the log does not explain.
+/// A response that is inconsistent with log order.
 #[derive(Serialize, Debug)]
 pub struct SuspicionReport {
-    /// The event in which it arrived.
+    /// Index of the event in which the response arrived.
     pub event: u64,
-    /// When that was.
+    /// Time of that event, in microseconds.
     pub time_us: u64,
-    /// The key.
+    /// The key that the operation accessed.
     pub key: String,
-    /// The operation, by its number.
+    /// Number of the operation.
     pub operation: u64,
-    /// What the log does not explain, for people.
+    /// Human-readable description of the inconsistency.
     pub detail: String,
-    /// Whether any order explained the answers by then.
+    /// Linearizability verdict for the history up to this response.
     pub verdict: &'static str,
 }
 
@@ -200,7 +200,7 @@ impl SearchReport {
 }
 
 impl LinearizabilityReport {
-    /// What is known at this moment of a run.
+    /// Checks the client history of `world` up to its latest event.
     pub fn of(world: &World) -> LinearizabilityReport {
         let found = world.linearizability(SEARCH_STEPS);
         let searched = found.searched.iter();

@@ -1,26 +1,25 @@
-//! A walk through what was simulated: event by event, without moving the playhead.
+//! A cursor for replaying the simulated part of a run without moving its playhead.
 //!
-//! Whoever looks for something in a long run takes some steps at a time and keeps
-//! the walk. It belongs to the run as it is: one that goes on differently needs
-//! another walk.
+//! A search through a long run can keep its cursor and advance it a few events at a time. A cursor
+//! becomes invalid when the run's history changes, for example through a new user action.
 
 use super::{CHECKPOINT_EVENTS, Run};
 use crate::world::World;
 
-/// Somewhere in a run.
+/// A position in a run, with the cluster state at that position.
 #[derive(Clone, Debug)]
 pub struct Walk {
     world: World,
 }
 
 impl Run {
-    /// A walk that begins after this many events, of those that were simulated.
+    /// Returns a cursor positioned after `moment` events, clamped to the frontier.
     pub fn walk(&self, moment: u64) -> Walk {
         let moment = moment.min(self.frontier);
         let mut walk = Walk {
             world: World::clone(self.checkpoint(moment)),
         };
-        // The playhead may be nearer.
+        // Start from the playhead if it is closer than the checkpoint.
         if self.moment() <= moment && self.moment() > walk.moment() {
             walk.world = self.world.clone();
         }
@@ -28,14 +27,16 @@ impl Run {
         walk
     }
 
-    /// For each of `count` things that are so at the playhead: since which event, or
-    /// nothing for what has been so from the beginning. A short gap between two
-    /// checkpoints is overlooked.
+    /// Finds the event at which each of `count` conditions last became true.
+    ///
+    /// `holds(world, i)` evaluates condition `i`, which must be true at the playhead. The result is
+    /// `None` for a condition that has held since the start. The search samples checkpoints, so it
+    /// misses an interruption that begins and ends between two of them.
     pub fn since(&self, count: usize, so: impl Fn(&World, usize) -> bool) -> Vec<Option<u64>> {
         let moment = self.moment();
         let before = |world: &World| world.events() <= moment;
         let reached = self.checkpoints.partition_point(|world| before(world));
-        // The last checkpoint at which it was not so.
+        // For each condition, find the last checkpoint at which it was false.
         let bases = (0..count).map(|thing| {
             let checkpoints = self.checkpoints[..reached].iter();
             checkpoints.rev().find(|world| !so(world, thing))
@@ -65,7 +66,7 @@ impl Run {
         since
     }
 
-    /// The last checkpoint at or before this moment.
+    /// Returns the last checkpoint at or before `moment`.
     pub(super) fn checkpoint(&self, moment: u64) -> &World {
         let place = (moment / CHECKPOINT_EVENTS) as usize;
         &self.checkpoints[place.min(self.checkpoints.len() - 1)]
@@ -73,18 +74,17 @@ impl Run {
 }
 
 impl Walk {
-    /// How many events lie before it.
+    /// Returns the number of events before the cursor.
     pub fn moment(&self) -> u64 {
         self.world.events()
     }
 
-    /// The cluster here.
+    /// Returns the cluster state at the cursor.
     pub fn world(&self) -> &World {
         &self.world
     }
 
-    /// Goes over the next event, and shows the cluster after it. Nothing at the end
-    /// of what was simulated.
+    /// Advances by one event and returns the new state, or `None` at the frontier of `run`.
     pub fn step(&mut self, run: &Run) -> Option<&World> {
         let moment = self.moment();
         if moment >= run.frontier {
@@ -101,8 +101,7 @@ impl Walk {
         Some(&self.world)
     }
 
-    /// Leaps to the last checkpoint at or before a later moment, when there is one
-    /// on the way.
+    /// Skips ahead to the last checkpoint at or before `moment`, if that is after the cursor.
     pub fn leap(&mut self, run: &Run, moment: u64) {
         let checkpoint = run.checkpoint(moment.min(run.frontier));
         if checkpoint.events() > self.moment() {

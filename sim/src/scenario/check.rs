@@ -1,6 +1,8 @@
-//! What of a scenario must fit together across its lines: names are given
-//! before anybody can be meant by them, servers exist, a heartbeat is shorter
-//! than the election timeout, and what is expected can still happen.
+//! Validation across the lines of a parsed scenario.
+//!
+//! Checks that names are defined, that servers and clients exist, that heartbeats are shorter than
+//! election timeouts, that repeated attacks are bounded, and that expectation deadlines are within
+//! the run.
 
 use raftworks_core::{ServerId, Time};
 
@@ -12,42 +14,44 @@ use crate::action::{Action, Selector};
 use crate::attack::Attack;
 use crate::client::ClientId;
 
-/// How many messages an attacker sends at most in a millisecond, again and again.
+/// Maximum number of messages per millisecond that a repeating attack may send.
 const MOST_PER_MS: u64 = 100;
 
-/// Something that a line mentions and that other lines decide about.
+/// A token whose validity depends on other lines.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Mention {
     pub(super) line: u32,
     pub(super) column: u32,
-    /// The word that says it.
+    /// Source text of the token.
     pub(super) found: String,
     pub(super) what: Mentioned,
 }
 
-/// What is mentioned.
+/// The meaning of a [`Reference`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Mentioned {
-    /// Servers, by a name.
+    /// A use of a name for a group of servers.
     Name,
-    /// A new name.
+    /// The definition of such a name.
     NewName,
-    /// A server.
+    /// A server ID.
     Server(ServerId),
-    /// A client.
+    /// A client ID.
     Client(ClientId),
-    /// How often something is done.
+    /// The interval of a repeating step, in microseconds.
     Every(u64),
-    /// A time up to which something is expected.
+    /// The deadline of an expectation.
     Deadline(Time),
-    /// How often a leader sends heartbeats: this server, or all.
+    /// The heartbeat interval of one server, or of all servers if `None`.
     Heartbeat(Option<ServerId>),
-    /// The election timeout of this server, or of all.
+    /// The election timeout of one server, or of all servers if `None`.
     ElectionTimeout(Option<ServerId>),
 }
 
-/// Finds the mentions that do not fit. Lines that begin with one of the
-/// `unread` words could not be read, and what they decide is not known.
+/// Returns an error for each invalid reference.
+///
+/// `unparsed` lists the first words of the lines that failed to parse. Checks that depend on those
+/// lines are skipped.
 pub(super) fn check(
     scenario: &Scenario,
     mentions: &[Mention],
@@ -92,7 +96,7 @@ pub(super) fn check(
     })
 }
 
-/// What would have been right, and the word that looks like it.
+/// The expected input and a suggested correction, or `None` if the reference is valid.
 type Misfit = Option<(Expected, Option<String>)>;
 
 fn unknown_name(mention: &Mention, names: &[&str]) -> Misfit {
@@ -115,7 +119,7 @@ fn unknown_client(id: ClientId, scenario: &Scenario) -> Misfit {
     (u64::from(id.0) > clients).then(|| ((Limit::Client, clients).into(), None))
 }
 
-/// An attacker sends no more than any memory holds.
+/// Rejects a repeating attack that would send enough messages to exhaust memory.
 fn too_often(line: u32, every_us: u64, scenario: &Scenario) -> Misfit {
     let step = scenario.steps.iter().find(|step| step.line == line)?;
     let Some(Action::Attack(attack)) = step.order.action() else {
@@ -132,7 +136,7 @@ fn too_often(line: u32, every_us: u64, scenario: &Scenario) -> Misfit {
     (every_us < least_ms * 1_000 && messages > 1).then(|| ((Limit::Pause, least_ms).into(), None))
 }
 
-/// How many servers a selector means at most.
+/// Returns an upper bound on the number of servers that `selector` matches.
 fn most_meant(who: &Selector, scenario: &Scenario) -> u64 {
     let servers = scenario.cluster.servers;
     let most = match who {
@@ -163,8 +167,10 @@ fn too_late(time: Time, scenario: &Scenario) -> Misfit {
     (time > until).then_some((Expected::BeforeTheEnd(until), None))
 }
 
-/// The later of the two lines is the one that does not fit the other. What a server has
-/// for itself must also fit what it has as all others.
+/// Checks that the heartbeat interval is shorter than the minimum election timeout.
+///
+/// The error is reported on the later of the two lines. A per-server override is checked against
+/// the settings that the server inherits.
 fn misfit_of(mention: &Mention, whose: Option<ServerId>, scenario: &Scenario) -> Misfit {
     let cluster = &scenario.cluster;
     let fits = match whose.map(|id| cluster.config_of(id)) {

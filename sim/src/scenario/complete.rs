@@ -1,22 +1,24 @@
-//! What could stand at a place of a text: the words that the reader of the
-//! language asks for there, and the names that the text gives.
+//! Autocompletion for scenario text.
+//!
+//! The candidates are the keywords that the parser would accept at the cursor, plus the names
+//! defined in the text.
 
 use super::error::ParseError;
 use super::lex::{Line, Token};
 use super::parse::{lines, wanted_after};
 use super::words::SELECTORS;
 
-/// What could stand at the end of a text.
+/// Completion candidates for the word at the cursor.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Completion {
-    /// What the last word begins with; empty after a space.
+    /// The part of the word typed so far. Empty after a space.
     pub begun: String,
-    /// The words that it could become, each once, in the order of the language.
+    /// Words that extend `prefix`, without duplicates. Names come first, then keywords in grammar
+    /// order.
     pub words: Vec<String>,
 }
 
-/// What could stand at the end of this text, which goes up to the place where
-/// somebody types.
+/// Returns completions for the last word of `text`, which must end at the cursor.
 pub fn complete(text: &str) -> Completion {
     let line = text.rsplit('\n').next().unwrap_or_default();
     let in_word = |c: char| c.is_ascii_alphanumeric() || c == '-';
@@ -30,7 +32,7 @@ pub fn complete(text: &str) -> Completion {
         }
     };
     let wanted = wanted_after(head);
-    // Where all selectors could stand, a name could.
+    // A name is valid wherever all selector keywords are.
     if wanted
         .iter()
         .any(|word| word == SELECTORS[SELECTORS.len() - 1].0)
@@ -48,7 +50,7 @@ pub fn complete(text: &str) -> Completion {
     }
 }
 
-/// The names that lines of this text give.
+/// Returns the names that `text` defines with `as`.
 fn names_in(text: &str) -> Vec<String> {
     let name = |text: &str| -> Result<Option<String>, ParseError> {
         let line = Line::new(1, text)?;

@@ -1,27 +1,26 @@
-//! Why a text could not be read: the place, what stands there, what would have
-//! been right, and the known word that it looks like.
+//! Scenario parse errors, with source positions and "did you mean" suggestions.
 
 use std::fmt;
 
 use super::expected::Expected;
 
-/// Why a text could not be read.
+/// An error in scenario text.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ParseError {
-    /// The line, from 1.
+    /// Line number, starting at 1.
     pub line: u32,
-    /// The character in the line, from 1.
+    /// Column in characters, starting at 1.
     pub column: u32,
-    /// What stands there; `None` is the end of the line.
+    /// The offending token, or `None` at the end of the line.
     pub found: Option<String>,
-    /// What would have been right.
+    /// The input that the parser expected.
     pub expected: Expected,
-    /// A known word that looks like the one that was found.
+    /// A known word that is similar to `found`, if any.
     pub nearest: Option<String>,
 }
 
 impl ParseError {
-    /// What is wrong, without the place: for texts of a few words.
+    /// Returns the error message without the position, for short inputs such as a single action.
     pub fn problem(&self) -> String {
         let expected = &self.expected;
         let found = match &self.found {
@@ -46,7 +45,7 @@ impl fmt::Display for ParseError {
 
 impl std::error::Error for ParseError {}
 
-/// What was found, short enough for a message.
+/// Truncates `word` to 40 characters for use in an error message.
 pub(super) fn shorten(word: &str) -> String {
     let mut short: String = word.chars().take(40).collect();
     if short.len() < word.len() {
@@ -55,7 +54,7 @@ pub(super) fn shorten(word: &str) -> String {
     short
 }
 
-/// What people say elsewhere, and the word for it here.
+/// Terms used by other tools, each paired with the equivalent keyword.
 const SYNONYMS: [(&str, &str); 12] = [
     ("kill", "crash"),
     ("stop", "crash"),
@@ -71,15 +70,15 @@ const SYNONYMS: [(&str, &str); 12] = [
     ("nodes", "servers"),
 ];
 
-/// The word that was meant: it says the same, or is a typing error away, with at most a third of
-/// it different.
+/// Suggests a replacement for `found` from `words`: a synonym, or else the closest word if at most
+/// a third of it differs.
 pub(crate) fn nearest(found: &str, words: &[&str]) -> Option<String> {
     let other_words = SYNONYMS.iter().filter(|(said, _)| *said == found);
     let mut meant = other_words.map(|(_, word)| *word);
     if let Some(word) = meant.find(|word| words.contains(word)) {
         return Some(word.to_owned());
     }
-    // Of two that are as near, the one of the same length.
+    // Break ties in favor of the word with the most similar length.
     let far = |word: &str| (distance(found, word), word.len().abs_diff(found.len()));
     let candidates = words.iter().map(|word| (far(word), *word));
     let ((distance, _), word) = candidates.min()?;
@@ -87,7 +86,7 @@ pub(crate) fn nearest(found: &str, words: &[&str]) -> Option<String> {
     (close && !found.is_empty()).then(|| word.to_owned())
 }
 
-/// How many letters to insert, delete or replace (Levenshtein).
+/// Returns the Levenshtein distance between the first 64 characters of `a` and `b`.
 fn distance(a: &str, b: &str) -> usize {
     let b: Vec<char> = b.chars().collect();
     let mut row: Vec<usize> = (0..=b.len()).collect();

@@ -1,5 +1,7 @@
-//! What would have been right at a place of a text: a value, so that who shows it
-//! can say it in another language. Its English words are here, for all who do not.
+//! The "expected …" part of a parse error.
+//!
+//! It is structured data so that front ends can localize it. The `Display` implementation provides
+//! the English text.
 
 use std::fmt;
 
@@ -7,32 +9,32 @@ use raftworks_core::{ConfigurationError, Time};
 
 use super::print::Us;
 
-/// What would have been right.
+/// The input that the parser expected at the position of an error.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Expected {
-    /// A word or a sign of the language.
+    /// A specific keyword or symbol.
     Word(&'static str),
-    /// No second line that begins with this word.
+    /// At most one line that starts with this keyword.
     Once(&'static str),
-    /// Something of this kind.
+    /// A syntactic element of the given kind.
     Thing(Thing),
-    /// Something of this kind within a limit.
+    /// A value within the given bound.
     Within(Limit, u64),
-    /// A time that is not after the end of the scenario.
+    /// A time no later than the given end of the scenario.
     BeforeTheEnd(Time),
-    /// Members that can decide. These cannot.
+    /// A valid configuration. The error explains why the given one is invalid.
     Members(ConfigurationError),
 }
 
-/// Makes the enum of what is expected without a number, with its English words.
+/// Defines [`Thing`] from its variants and their English descriptions.
 macro_rules! things {
     ($($Thing:ident: $words:literal,)*) => {
-        /// What can be expected.
+        /// A kind of syntactic element that the parser can expect.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum Thing { $(#[doc = $words] $Thing,)* }
 
         impl Thing {
-            /// All of them.
+            /// All variants.
             pub const ALL: &[Thing] = &[$(Thing::$Thing,)*];
 
             fn words(self) -> &'static str {
@@ -43,12 +45,12 @@ macro_rules! things {
 }
 
 things! {
-    // Lines.
+    // Line structure.
     EndOfLine: "the end of the line",
     ClosingMark: "a closing quotation mark",
     Escape: "\\\", \\\\, \\n or \\r",
     Statement: "a setting, a step or an expectation",
-    // Whom.
+    // Servers and clients.
     Servers: "servers: a number, a word such as leader or majority, or a name",
     NamedServers: "servers: a number, a word such as leader or majority, or a name defined in this scenario",
     NewName: "a new name: lowercase letters, digits and hyphens, and not a keyword",
@@ -60,7 +62,7 @@ things! {
     ElectionQuorum: "the election quorum size",
     CommitQuorum: "the commit quorum size",
     MemberKind: "voter, learner or witness",
-    // Times and shares.
+    // Times and percentages.
     PositiveTime: "a time greater than zero",
     HeartbeatTime: "a time greater than zero, such as 50ms",
     ShortHeartbeat: "a time shorter than the election timeout, such as 50ms",
@@ -86,7 +88,7 @@ things! {
     Survivors: "the number of writes that survive, or all",
     Bandwidth: "bytes per second, at least 1, or off",
     Capacity: "messages at once, at least 1, or off",
-    // Words.
+    // Keywords.
     Rule: "a rule, such as one-vote",
     Option: "an option",
     Own: "a per-server setting, such as campaign off",
@@ -104,7 +106,7 @@ things! {
     AboutClient: "a client setting (each at most once, and not both pause and every)",
     EveryFirst: "\u{201c}every\u{201d} before \u{201c}outstanding\u{201d}",
     ReadsAndCas: "reads and cas that add up to at most 100%",
-    // What happens, and what is expected.
+    // Steps and expectations.
     Action: "an action",
     Order: "an action or a caption",
     Happening: "an event, such as leader or commit 3",
@@ -123,16 +125,15 @@ things! {
     OneTranslation: "one translation of each text",
 }
 
-/// Makes the enum of what is expected with a number, with the English words before and
-/// after that.
+/// Defines [`Limit`] from its variants and the English text before and after the bound.
 macro_rules! limits {
     ($($Limit:ident: $before:literal, $after:literal,)*) => {
-        /// What has a limit.
+        /// A bounded quantity in a scenario.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum Limit { $(#[doc = concat!($before, "…", $after)] $Limit,)* }
 
         impl Limit {
-            /// All of them.
+            /// All variants.
             pub const ALL: &[Limit] = &[$(Limit::$Limit,)*];
 
             fn words(self) -> (&'static str, &'static str) {

@@ -1,6 +1,7 @@
-//! Tidies the text of a scenario: one space between words, words in the order
-//! in which the language writes them, no empty line at either end and no two in
-//! a row. Lines, comments, and the spelling of times stay as the author has them.
+//! Formatter for scenario text.
+//!
+//! It normalizes spacing, puts link and client clauses in canonical order, and removes leading,
+//! trailing and repeated blank lines. Line order, comments and the spelling of times are preserved.
 
 use super::error::ParseError;
 use super::lex::Token;
@@ -10,11 +11,11 @@ use super::words::{CLIENT_WORDS, LINK_WORDS};
 use super::{Scenario, Step};
 use crate::action::Action;
 
-/// The same scenario, tidily written. What is tidy already stays as it is.
+/// Formats scenario text. Formatting is idempotent and does not change the scenario's meaning.
 ///
 /// # Errors
 ///
-/// The first thing that cannot be read: nobody knows how to write that.
+/// Returns the first parse error if `text` is not a valid scenario.
 pub fn format(text: &str) -> Result<String, ParseError> {
     Scenario::parse(text)?;
     let mut out = String::with_capacity(text.len());
@@ -40,14 +41,14 @@ pub fn format(text: &str) -> Result<String, ParseError> {
     Ok(out)
 }
 
-/// Puts what may stand in any order into one: what is said of a link, and of a
-/// client. `alone` is what the line says, read by itself.
+/// Sorts the clauses of a link or client line into canonical order. `parsed` is the result of
+/// parsing that line in isolation.
 fn put_in_order(tokens: &mut [&Token<'_>], alone: &Scenario) {
     let sets_link = |step: &Step| matches!(step.order.action(), Some(Action::SetLink { .. }));
     let (keys, first) = if !alone.cluster.clients.is_empty() {
         (CLIENT_WORDS.to_vec(), 1)
     } else if !alone.links.is_empty() || alone.steps.iter().any(sets_link) {
-        // After the arrow comes a selector, which may be called like a key.
+        // Skip the selector after the arrow, which may have the same name as a clause keyword.
         let arrow = tokens
             .iter()
             .position(|t| matches!(t, Token::Sign("->" | "<->")));
@@ -75,7 +76,7 @@ fn put_in_order(tokens: &mut [&Token<'_>], alone: &Scenario) {
     }
 }
 
-/// One space between words, none around `=` and before `:`.
+/// Writes `tokens` separated by single spaces, with none around `=` or before `:`.
 fn write_tokens(out: &mut String, tokens: &[&Token<'_>]) {
     let mut space = false;
     for token in tokens {

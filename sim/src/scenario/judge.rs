@@ -1,8 +1,25 @@
-//! Whether what a scenario expects came out.
+//! Checks a scenario's `expect` lines against a run.
 //!
-//! A judge looks at the cluster after every event. Conditions hold between
-//! events, so that is all there is to see. It notes what it saw when it decides,
-//! and takes nothing for granted that the run did not reach.
+//! The cluster changes only at events, so inspecting it after each one covers the whole run. The
+//! checker decides each expectation as early as possible and records the actual state when one
+//! fails. An expectation also fails if the run stops before its result is known.
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use raftworks_sim::scenario::Judge;
+//! use raftworks_sim::{Scenario, World};
+//!
+//! let scenario = Arc::new(Scenario::parse("until 2s\nexpect leader by 2s").unwrap());
+//! let mut world = World::new(Arc::clone(&scenario), 1);
+//! let mut checker = Judge::new(Arc::clone(&scenario));
+//! checker.observe(&world);
+//! while world.next_time().is_some_and(|time| time <= scenario.until) {
+//!     world.step();
+//!     checker.observe(&world);
+//! }
+//! assert!(checker.finish(&world)[0].holds);
+//! ```
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -18,50 +35,51 @@ use crate::client::{Answer, Client};
 use crate::host::Host;
 use crate::world::World;
 
-/// What became of one expectation.
+/// The result of one expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Verdict {
-    /// The line in the scenario.
+    /// Line number of the expectation in the scenario.
     pub line: u32,
-    /// The expectation, as it is written.
+    /// The expectation in scenario syntax.
     pub text: String,
-    /// Whether it came out.
+    /// Whether the expectation passed.
     pub holds: bool,
-    /// When that was certain.
+    /// Time at which the result became certain, or `None` if it was undecided until the run ended.
     pub decided_at: Option<Time>,
-    /// When that was and what was seen, when it did not come out.
+    /// Details of the failure, or `None` if the expectation passed.
     pub seen: Option<Seen>,
 }
 
 impl Verdict {
-    /// What was seen, in English; empty when it came out.
+    /// Returns an English description of the failure, or an empty string if the expectation passed.
     pub fn detail(&self) -> String {
         self.seen.as_ref().map_or(String::new(), Seen::to_string)
     }
 }
 
-/// Follows a run and judges it at the end.
+/// Evaluates a scenario's expectations incrementally as a run progresses.
 #[derive(Clone, Debug)]
 pub struct Judge {
     scenario: Arc<Scenario>,
-    /// What is decided about each expectation.
+    /// The result of each expectation, or `None` while it is undecided.
     decisions: Vec<Option<Decision>>,
-    /// How often what each expectation counts has happened.
+    /// Occurrences so far of the event that each expectation counts.
     counts: Vec<u32>,
     open: usize,
 }
 
-/// What is certain about an expectation.
+/// The final result of an expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Decision {
     at: Time,
     holds: bool,
-    /// What was seen at that moment, when it does not hold.
+    /// Details of the failure, if it failed.
     seen: Option<Seen>,
 }
 
 impl Judge {
-    /// A judge of this scenario. Show it the world before the first event, too.
+    /// Creates a checker for `scenario`. Call [`observe`](Self::observe) once before the first
+    /// event and again after every event.
     pub fn new(scenario: Arc<Scenario>) -> Judge {
         let open = scenario.expectations.len();
         Judge {
@@ -72,7 +90,8 @@ impl Judge {
         }
     }
 
-    /// Looks at the cluster as it is from now until the next event.
+    /// Evaluates the undecided expectations against the state of `world`, which lasts until the
+    /// next event.
     pub fn observe(&mut self, world: &World) {
         if self.open == 0 {
             return;
@@ -90,7 +109,7 @@ impl Judge {
         }
     }
 
-    /// The verdicts, when the run is over.
+    /// Returns the result of each expectation, given the final state of the run.
     pub fn finish(self, world: &World) -> Vec<Verdict> {
         let expectations = self.scenario.expectations.iter();
         let all = expectations.zip(self.decisions.into_iter().zip(self.counts));
@@ -109,7 +128,7 @@ impl Judge {
     }
 }
 
-/// Decides an expectation from what is so between `from` and `until`, if it can.
+/// Tries to decide an expectation from the state that lasts from `from` to `until`.
 fn decide(
     expectation: &Expectation,
     world: &World,
@@ -149,7 +168,7 @@ fn decide(
     }
 }
 
-/// How often what an expectation counts happened in the latest event.
+/// Returns how many times the trigger counted by `expectation` fired in the latest event.
 fn times(expectation: &Expectation, world: &World) -> u32 {
     let Expectation {
         condition: Condition::Happens { what, .. },
@@ -172,7 +191,7 @@ fn times(expectation: &Expectation, world: &World) -> u32 {
     })
 }
 
-/// Whether this count is too small, right, or too large.
+/// Returns whether `count` is below, within or above the range that `condition` allows.
 fn fits(condition: &Condition, count: u32) -> Ordering {
     let Condition::Happens {
         how_often, times, ..
@@ -189,7 +208,7 @@ fn fits(condition: &Condition, count: u32) -> Ordering {
     }
 }
 
-/// Decides an expectation that was still open when the run ended.
+/// Decides an expectation that was still undecided when the run ended.
 fn at_the_end(expectation: &Expectation, world: &World, count: u32) -> Decision {
     let at = world.now();
     let decided = |seen: Option<Seen>| Decision {
@@ -198,7 +217,7 @@ fn at_the_end(expectation: &Expectation, world: &World, count: u32) -> Decision 
         seen,
     };
     let end = expectation.timing.end();
-    // Whoever stops looking before the time is up has not seen it hold.
+    // The run stopped before the deadline, so the expectation cannot be confirmed.
     if world.next_time().is_some_and(|next| next <= end) || world.finding().is_some() {
         return decided(Some(Seen::TooShort(at)));
     }
@@ -211,7 +230,7 @@ fn at_the_end(expectation: &Expectation, world: &World, count: u32) -> Decision 
     decided((!holds).then(|| Seen::ToTheEnd(instead(condition, world, count))))
 }
 
-/// Whether a condition holds now. What is counted is not so at a moment.
+/// Returns whether `condition` holds in the current state. Always false for event counts.
 fn is_so(condition: &Condition, world: &World) -> bool {
     match condition {
         Condition::Leader(who) => {
@@ -282,7 +301,7 @@ fn leading(world: &World) -> Option<&Host> {
 }
 
 fn converged(world: &World) -> bool {
-    // Who takes no part in the cluster has no log to share.
+    // Servers outside the leader's configuration do not receive the log.
     let takes_part = |host: &&Host| {
         leading(world).is_none_or(|leader| leader.node().configuration().contains(host.id()))
     };
@@ -302,14 +321,14 @@ fn converged(world: &World) -> bool {
     })
 }
 
-/// The terms of the entries in its log.
+/// Returns the terms of the entries in the log of `host`.
 fn log_terms(host: &Host) -> impl Iterator<Item = Term> + '_ {
     let log = host.node().log();
     let entries = log.range(Index(1), log.last().index);
     entries.map(|entry| entry.term)
 }
 
-/// What was so instead.
+/// Captures the part of the cluster state that is relevant to a failed `condition`.
 fn instead(condition: &Condition, world: &World, count: u32) -> Instead {
     let states = |of: &dyn Fn(&Host) -> State| -> Vec<(ServerId, Option<State>)> {
         let hosts = world.hosts().iter();
@@ -369,7 +388,7 @@ fn voters_of(host: &Host) -> State {
     State::Voters(configuration.voters().to_vec(), stage)
 }
 
-/// The first violation of each property, in their order.
+/// Returns the first violation of each property, in order of occurrence.
 fn first_of_each(violations: &[Violation]) -> Vec<Violation> {
     let mut firsts: Vec<Violation> = Vec::new();
     for violation in violations {

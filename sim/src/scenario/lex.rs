@@ -1,7 +1,8 @@
-//! A line of a scenario as words, strings and signs, each with its place.
+//! Lexer for the scenario language. Splits a line into words, quoted strings and symbols, and
+//! provides a cursor over them for the parser.
 //!
-//! A line also remembers what it mentions that only makes sense together with
-//! other lines: names, servers, times. `check` looks at that when all are read.
+//! The cursor also collects references to names, servers and times. These are validated after all
+//! lines have been parsed.
 
 use std::borrow::Cow;
 
@@ -9,21 +10,21 @@ use super::check::{Mention, Mentioned};
 use super::error::{ParseError, nearest, shorten};
 use super::expected::{Expected, Thing};
 
-/// A piece of a line.
+/// A lexical token.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Token<'a> {
-    /// A word or number: anything without white space and signs.
+    /// A keyword, name or number: a run of characters without whitespace, quotes or symbols.
     Word(&'a str),
-    /// What stands between quotation marks, its escapes resolved.
+    /// The contents of a quoted string, with escapes resolved.
     Text(Cow<'a, str>),
     /// One of `= | : -> <->`.
     Sign(&'static str),
 }
 
-/// The signs, longer ones first.
+/// All symbols, longest first.
 const SIGNS: [&str; 5] = ["<->", "->", "=", "|", ":"];
 
-/// A line, read from left to right.
+/// The tokens of one line, with their columns and the parser's position.
 #[derive(Clone, Debug)]
 pub(super) struct Line<'a> {
     number: u32,
@@ -32,9 +33,9 @@ pub(super) struct Line<'a> {
     /// The column after the last token.
     end: u32,
     mentions: Vec<Mention>,
-    /// From the sign `#` on, if there is one.
+    /// The trailing comment, including its `#`.
     comment: Option<&'a str>,
-    /// Words that could have stood after the last token.
+    /// Keywords that could follow the last token, collected for autocompletion.
     wanted: Vec<Cow<'static, str>>,
 }
 
@@ -80,10 +81,12 @@ impl<'a> Line<'a> {
         Ok(line)
     }
 
-    /// What stands between quotation marks, and how many bytes it takes with
-    /// them. A backslash stands before a quotation mark or a backslash that is
-    /// meant as such, and makes `n` and `r` line breaks. Curly marks, which many editors
-    /// make of straight ones, end with any mark; between straight ones they are text.
+    /// Lexes the quoted string at the start of `rest`. Returns the token and its length in bytes,
+    /// including the quotes.
+    ///
+    /// The escapes are `\"`, `\\`, `\n` and `\r`. Many editors replace straight quotes with curly
+    /// ones, so a string that opens with a curly quote ends at any quote. Between straight quotes,
+    /// curly quotes are ordinary text.
     fn quoted(&self, rest: &'a str, column: u32) -> Result<(Token<'a>, usize), ParseError> {
         let error = |characters: usize, found: Option<String>, expected: Thing| ParseError {
             line: self.number,
@@ -130,7 +133,7 @@ impl<'a> Line<'a> {
         self.number
     }
 
-    /// The word that the line begins with.
+    /// Returns the first token of the line if it is a word.
     pub(super) fn first_word(&self) -> Option<&'a str> {
         match self.tokens.first() {
             Some((_, Token::Word(word))) => Some(word),
@@ -146,12 +149,12 @@ impl<'a> Line<'a> {
         self.tokens.get(self.next).map(|(_, token)| token)
     }
 
-    /// The token after the next one.
+    /// Returns the token after the next one.
     pub(super) fn peek_second(&self) -> Option<&Token<'a>> {
         self.tokens.get(self.next + 1).map(|(_, token)| token)
     }
 
-    /// Remembers that the token before the next one means this.
+    /// Records the most recently consumed word as a reference, for later validation.
     pub(super) fn mention(&mut self, what: Mentioned) {
         let before = self.next.checked_sub(1);
         if let Some((column, Token::Word(word))) = before.and_then(|at| self.tokens.get(at)) {
@@ -164,35 +167,34 @@ impl<'a> Line<'a> {
         }
     }
 
-    /// All tokens.
+    /// Iterates over all tokens, regardless of the cursor position.
     pub(super) fn tokens(&self) -> impl Iterator<Item = &Token<'a>> {
         self.tokens.iter().map(|(_, token)| token)
     }
 
-    /// What stands from `#` on.
+    /// Returns the trailing comment, including its `#`.
     pub(super) fn comment(&self) -> Option<&'a str> {
         self.comment
     }
 
-    /// These words could stand here. Noted at the end of the line only, for
-    /// those who ask how it could go on.
+    /// Records `words` as completion candidates if the cursor is at the end of the line.
     pub(super) fn want<W: Into<Cow<'static, str>>>(&mut self, words: impl IntoIterator<Item = W>) {
         if self.is_done() {
             self.wanted.extend(words.into_iter().map(Into::into));
         }
     }
 
-    /// The words that could have stood at its end.
+    /// Returns the keywords that could follow the last token.
     pub(super) fn into_wanted(self) -> Vec<Cow<'static, str>> {
         self.wanted
     }
 
-    /// What it mentions.
+    /// Returns the recorded references.
     pub(super) fn into_mentions(self) -> Vec<Mention> {
         self.mentions
     }
 
-    /// The next token, if it is a word.
+    /// Returns the next token if it is a word, without consuming it.
     pub(super) fn peek_word(&self) -> Option<&'a str> {
         match self.peek() {
             Some(Token::Word(word)) => Some(*word),
@@ -204,7 +206,7 @@ impl<'a> Line<'a> {
         self.next += 1;
     }
 
-    /// Takes the next word if it is this one.
+    /// Consumes the next token if it is `word`, and returns whether it was.
     pub(super) fn take_word(&mut self, word: &'static str) -> bool {
         self.want([word]);
         let is = self.peek_word() == Some(word);
@@ -222,7 +224,7 @@ impl<'a> Line<'a> {
         is
     }
 
-    /// The next token must be this word.
+    /// Consumes `word`, or fails if the next token is anything else.
     pub(super) fn need_word(&mut self, word: &'static str) -> Result<(), ParseError> {
         if self.take_word(word) {
             return Ok(());
@@ -237,7 +239,7 @@ impl<'a> Line<'a> {
         Err(self.expected(Expected::Word(sign)))
     }
 
-    /// The next token must be a word that `read` understands.
+    /// Consumes a word and converts it with `parse`. Fails with `expected` if that returns `None`.
     pub(super) fn need<T>(
         &mut self,
         expected: impl Into<Expected>,
@@ -249,7 +251,7 @@ impl<'a> Line<'a> {
         Ok(value)
     }
 
-    /// The next token must be text between quotation marks.
+    /// Consumes a quoted string, or fails with `expected`.
     pub(super) fn need_text(
         &mut self,
         expected: impl Into<Expected>,
@@ -264,7 +266,7 @@ impl<'a> Line<'a> {
         }
     }
 
-    /// The next token must be one of these words.
+    /// Consumes one of the keywords in `words` and returns its value, or fails with `expected`.
     pub(super) fn need_one_of<T: Copy>(
         &mut self,
         expected: Thing,
@@ -279,7 +281,7 @@ impl<'a> Line<'a> {
         Err(self.expected_one_of(expected, &known))
     }
 
-    /// Nothing may follow.
+    /// Fails if any tokens remain.
     pub(super) fn need_end(&self) -> Result<(), ParseError> {
         if self.is_done() {
             return Ok(());
@@ -287,7 +289,7 @@ impl<'a> Line<'a> {
         Err(self.expected(Thing::EndOfLine))
     }
 
-    /// Something else was expected here.
+    /// Builds an error at the next token.
     pub(super) fn expected(&self, expected: impl Into<Expected>) -> ParseError {
         self.error(expected.into())
     }
@@ -307,7 +309,7 @@ impl<'a> Line<'a> {
         }
     }
 
-    /// One of these words was expected here.
+    /// Builds an error at the next token that suggests the closest of `words`.
     pub(super) fn expected_one_of(
         &mut self,
         expected: Thing,
@@ -322,7 +324,7 @@ impl<'a> Line<'a> {
     }
 }
 
-/// `"`, and what stands for it in typeset text.
+/// Returns whether `c` is a straight or curly double quote.
 fn is_quotation_mark(c: char) -> bool {
     matches!(c, '"' | '\u{201c}' | '\u{201d}' | '\u{201e}')
 }
@@ -338,7 +340,7 @@ fn word_of(rest: &str) -> &str {
         .char_indices()
         .find(ends)
         .map_or(rest.len(), |(at, _)| at);
-    // A lone `<` or `-` is a word of its own, which nobody will understand.
+    // Always consume at least one character, so that the lexer makes progress.
     let least = rest.chars().next().map_or(0, char::len_utf8);
     &rest[..end.max(least)]
 }

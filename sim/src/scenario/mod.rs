@@ -1,11 +1,21 @@
-//! Scenarios: small texts that say what a cluster is, what happens to it, what
-//! to tell the reader, and what must come out.
+//! The scenario language: short text files that describe a cluster, the actions to perform on it,
+//! the captions to show and the expected results.
 //!
-//! This file holds what a scenario is. Reading the text is in `lex`, `parse` and
-//! `check`, what could stand next in `complete`, writing a scenario in `print` and tidying
-//! a text in `format`, making it happen in `script`, judging the outcome in `judge`, other
-//! languages in `translation`.
-//! The language is described in `docs/scenarios.md`.
+//! This module defines the syntax tree. [`Scenario::parse`] builds it, and its `Display`
+//! implementation prints text that parses back to an equivalent scenario. [`ExpectationChecker`]
+//! evaluates the expectations during a run. The language is described in `docs/scenarios.md`.
+//!
+//! ```
+//! use raftworks_sim::Scenario;
+//!
+//! let text = "servers 3\nwhen leader after 1s crash leader\nexpect leader by 5s";
+//! let scenario = Scenario::parse(text).unwrap();
+//! assert_eq!(scenario.cluster.servers, 3);
+//! assert_eq!(scenario.steps.len(), 1);
+//!
+//! let error = Scenario::parse("at 1s crsh 2").unwrap_err();
+//! assert_eq!((error.line, error.column), (1, 7));
+//! ```
 
 mod check;
 mod complete;
@@ -48,253 +58,253 @@ pub use seen::{Instead, Seen, Stage, State};
 pub use translation::Translation;
 pub(crate) use words::{VERBS as ACTION_VERBS, kind_word, verb_place};
 
-/// A scenario.
+/// A parsed scenario: cluster settings, steps and expectations.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Scenario {
-    /// A few words.
+    /// A short title.
     pub title: String,
-    /// What there is to learn, in a sentence or two.
+    /// A summary of what the scenario demonstrates, in a sentence or two.
     pub about: String,
-    /// The seed that it runs with unless told otherwise.
+    /// The default seed.
     pub seed: u64,
-    /// How long it runs when nobody watches.
+    /// End time of a non-interactive run.
     pub until: Time,
-    /// What the cluster is made of.
+    /// Initial settings of the servers, network and clients.
     pub cluster: ClusterSettings,
-    /// Links that differ from `cluster.link` at the start.
+    /// Links whose initial settings differ from `cluster.link`.
     pub links: Vec<InitialLink>,
-    /// What happens, in the order of the lines.
+    /// The steps, in source order.
     pub steps: Vec<Step>,
-    /// What must come out.
+    /// The assertions to check during the run.
     pub expectations: Vec<Expectation>,
-    /// What it says in other languages, in the order of its lines.
+    /// Translations of the user-facing text, in source order.
     pub translations: Vec<Translation>,
 }
 
-/// A link that is different from the start.
+/// An override of the initial settings of some links.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct InitialLink {
-    /// Senders.
+    /// The sending servers.
     pub from: Selector,
-    /// Receivers.
+    /// The receiving servers.
     pub to: Selector,
-    /// What is different.
+    /// The settings to override.
     pub change: LinkChange,
 }
 
-/// One line that makes something happen.
+/// A scheduled line of a scenario, such as `at 1s crash leader`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Step {
-    /// The line in the text, from 1.
+    /// Source line number, starting at 1, or 0 for a generated step.
     pub line: u32,
-    /// Whether it waits until the step before it has happened.
+    /// Whether the step is armed only after the preceding step has run.
     pub then: bool,
-    /// When.
+    /// The time or trigger that fires the step.
     pub when: When,
-    /// How long after that.
+    /// Additional delay after `when`, in microseconds.
     pub delay_us: u64,
-    /// What.
+    /// The directive to execute.
     pub order: Order,
 }
 
-/// When a step happens.
+/// The time or trigger that fires a step.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum When {
-    /// At this time; a time that is past means now.
+    /// At the given time, or immediately if that time has passed.
     At(Time),
-    /// At this time, and again and again until the scenario ends.
+    /// Periodically until the scenario ends.
     Every {
-        /// The first time.
+        /// Time of the first occurrence.
         from: Time,
-        /// How long after each time the next one is.
+        /// Interval between occurrences, in microseconds.
         every_us: u64,
     },
-    /// When this happens next.
+    /// The next time the trigger matches an event.
     On(Trigger),
-    /// At once, as soon as the step is armed.
+    /// As soon as the step is armed.
     Now,
 }
 
-/// What a step does.
+/// The operation that a step performs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Order {
-    /// Do something to the cluster.
+    /// Performs an action on the cluster.
     Act(Action),
-    /// Ask the reader to do something, and do it if they do not.
+    /// Prompts the user to perform an action, and performs it automatically if they do not.
     Invite(Action),
-    /// Tell the reader something.
+    /// Shows a caption.
     Say {
-        /// The words.
+        /// The caption text.
         text: Arc<str>,
-        /// What the picture shows strongly meanwhile.
+        /// The aspect of the cluster view to highlight while the caption is shown.
         about: Option<Topic>,
-        /// A prediction: the reader picks a server, and is right if this means it when
-        /// the next text comes.
+        /// An optional prediction. The user picks a server and is right if it matches this selector
+        /// when the next caption appears.
         bet: Option<Selector>,
     },
-    /// Ask the reader something.
+    /// Asks the user a multiple-choice question.
     Ask(Arc<Question>),
-    /// Tell the reader the one sentence to take away.
+    /// Shows the lesson's one-sentence takeaway.
     Remember(Arc<str>),
-    /// Give servers a name that later lines use.
+    /// Binds a name to a set of servers, for use in later steps.
     Name {
-        /// The servers.
+        /// The servers to name.
         who: Selector,
-        /// The name.
+        /// The name to bind.
         name: String,
     },
 }
 
-/// A prediction that the reader makes before the run shows what happens.
+/// A multiple-choice question that asks the user to predict what happens next.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Question {
-    /// What is asked.
+    /// The question text.
     pub text: Arc<str>,
-    /// What the picture shows strongly meanwhile.
+    /// The aspect of the cluster view to highlight while the question is shown.
     pub about: Option<Topic>,
-    /// What can be answered: two to five, in the order of the text.
+    /// Two to five possible answers, in source order.
     pub choices: Vec<String>,
-    /// The place of the right one among them.
+    /// Index of the correct answer in `choices`.
     pub right: usize,
-    /// Why that one is right.
+    /// Explanation of the correct answer.
     pub because: String,
 }
 
-/// What a text speaks of: what a picture shows strongly while the text stands.
+/// The subject of a caption, which the cluster view highlights while the caption is shown.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Topic {
-    /// What clients ask for, from the request to the answer.
+    /// Client requests and their responses.
     Writes,
-    /// What servers tell each other.
+    /// Messages between servers.
     Messages,
-    /// How long each server still waits for a leader.
+    /// Election timers.
     Patience,
-    /// Who asks for votes, and who gives them.
+    /// Vote requests and votes.
     Votes,
-    /// The terms that servers are in.
+    /// The servers' current terms.
     Terms,
-    /// The entries of the logs.
+    /// Log entries.
     Logs,
-    /// What the state machines hold.
+    /// The contents of the state machines.
     Values,
-    /// Which links work.
+    /// Network connectivity.
     Links,
-    /// Who takes part, and who has a vote.
+    /// Cluster membership and voting rights.
     Members,
 }
 
-/// Something that happens in a cluster, optionally at particular servers or to one client.
+/// A pattern that matches events, optionally restricted to certain servers or to one client.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Trigger {
-    /// What happens.
+    /// The kind of event to match.
     pub what: Happening,
-    /// Where; anywhere when nobody is named.
+    /// The servers at which the event must occur, or `None` for any server.
     pub at: Option<Selector>,
-    /// To which client; to any when nobody is named.
+    /// The client that the event must involve, or `None` for any client.
     pub client: Option<ClientId>,
 }
 
-/// What a step can wait for.
+/// A kind of event that a step can wait for or an expectation can count.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Happening {
     /// A server starts an election.
     Election,
     /// A candidate's election ends without a winner and it starts another.
     SplitVote,
-    /// A vote is given.
+    /// A server grants its vote.
     Vote,
-    /// A vote is refused.
+    /// A server refuses its vote.
     VoteRefused,
     /// A leader is elected.
     Leader,
     /// A leader or candidate steps down.
     StepDown,
-    /// A server refuses an AppendEntries.
+    /// A server refuses an `AppendEntries` request.
     AppendRefused,
     /// A server removes entries that conflict with the leader's.
     Truncate,
-    /// A leader commits, up to this index at least.
+    /// A leader advances its commit index to at least this index.
     Commit(Index),
-    /// A leader finds an entry of an older term on a majority, and does not
-    /// commit it.
+    /// A leader does not commit an entry from an earlier term, although a majority stores it
+    /// (§5.4.2).
     CommitWithheld,
-    /// A state machine applies, up to this index at least.
+    /// A state machine applies entries up to at least this index.
     Apply(Index),
-    /// A server tells a client to ask the leader.
+    /// A server redirects a client to the leader.
     Redirect,
-    /// A client learns what came of its request: this, or anything.
+    /// A client request completes with the given kind of reply, or with any reply if `None`.
     Reply(Option<Reply>),
-    /// A client gives up, and never knows what came of its request.
+    /// A client abandons a request without learning its outcome.
     GiveUp,
-    /// A client loses its patience and asks again.
+    /// A client's request times out and the client retries it.
     Retry,
-    /// A server asks whether it would get votes.
+    /// A server starts a PreVote round.
     PreVote,
-    /// A server says that it would not vote for another.
+    /// A server refuses a pre-vote.
     PreVoteRefused,
     /// A server learns that a configuration is committed.
     Configuration,
-    /// A server removes the entry of a configuration, and the one before counts.
+    /// A server removes a configuration entry and reverts to the previous configuration.
     FallBack,
     /// A leader finds that a new server has caught up.
     CaughtUp,
-    /// A leader begins to hand leadership on.
+    /// A leader starts a leadership transfer.
     Transfer,
     /// A server takes a snapshot.
     Snapshot,
     /// A server installs a snapshot that it received.
     Install,
-    /// A read gets no answer.
+    /// A server refuses a read.
     ReadRefused,
-    /// A leader takes no command.
+    /// A server refuses a write.
     WriteRefused,
-    /// A leader finds that a follower lost what it had acknowledged.
+    /// A leader detects that a follower lost entries that it had acknowledged.
     Regressed,
 }
 
-/// Something that must come out.
+/// An assertion about a run, such as `expect leader by 1s`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Expectation {
-    /// The line in the text, from 1.
+    /// Source line number, starting at 1, or 0 for a generated expectation.
     pub line: u32,
-    /// What must be so.
+    /// The condition to check.
     pub condition: Condition,
-    /// When.
+    /// The time or interval at which the condition is checked.
     pub timing: Timing,
 }
 
-/// When a condition must hold.
+/// The time constraint of an expectation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Timing {
-    /// At some moment up to this time.
+    /// The condition must hold at some point up to this time.
     By(Time),
-    /// At the first moment at or after this time.
+    /// The condition must hold at this time.
     At(Time),
-    /// At every moment between the two.
+    /// The condition must hold throughout an interval.
     Always {
-        /// From here.
+        /// Start of the interval, inclusive.
         from: Time,
-        /// To here.
+        /// End of the interval, inclusive.
         to: Time,
     },
-    /// At no moment between the two.
+    /// The condition must not hold at any point in an interval.
     Never {
-        /// From here.
+        /// Start of the interval, inclusive.
         from: Time,
-        /// To here.
+        /// End of the interval, inclusive.
         to: Time,
     },
-    /// Over all moments between the two: how often something happens in them.
+    /// Events are counted over an interval. Used with [`Condition::EventCount`].
     During {
-        /// From here.
+        /// Start of the interval, inclusive.
         from: Time,
-        /// To here.
+        /// End of the interval, inclusive.
         to: Time,
     },
 }
 
 impl Timing {
-    /// The last time that matters.
+    /// Returns the deadline, or the end of the interval.
     pub fn end(self) -> Time {
         let (Timing::By(end)
         | Timing::At(end)
@@ -305,46 +315,46 @@ impl Timing {
     }
 }
 
-/// How a number of times compares with the one that is expected.
+/// The comparison between an actual and an expected event count.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum HowOften {
-    /// So often.
+    /// The counts must be equal.
     Exactly,
-    /// So often or more.
+    /// The expected count is a minimum.
     AtLeast,
-    /// So often or less.
+    /// The expected count is a maximum.
     AtMost,
 }
 
-/// Something that is so or not at a moment.
+/// A predicate on the cluster's state or history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Condition {
-    /// One of these servers is up and leads.
+    /// One of the selected servers is a running leader.
     Leader(Selector),
-    /// Servers that are up know that entries up to this index are committed.
+    /// The commit index is at least `index` on the given servers.
     Committed {
-        /// The index.
+        /// The minimum commit index.
         index: Index,
-        /// Where.
+        /// The servers to check.
         at: Where,
     },
-    /// The state machines hold this value under this key.
+    /// `key` has `value` in the state machines of the given servers.
     Value {
-        /// The key.
+        /// The key to look up.
         key: String,
-        /// The value.
+        /// The expected value.
         value: String,
-        /// Where.
+        /// The servers to check.
         at: Where,
     },
-    /// The server's log has exactly these terms.
+    /// A server's log consists of entries with exactly these terms.
     Log {
-        /// The server.
+        /// The server to check.
         server: ServerId,
-        /// The terms from index 1 on.
+        /// The term of each entry, starting at index 1.
         terms: Vec<Term>,
     },
-    /// All servers that are up have the same log and have applied all of it.
+    /// All running members have the same log and have applied all of it.
     Converged,
     /// Some server's term is at least this.
     Term(Term),
@@ -353,49 +363,49 @@ pub enum Condition {
     Voters(Vec<ServerId>),
     /// The leader's configuration is joint.
     Joint,
-    /// The reader's last answer is this value of this key.
+    /// The user's last completed request was a read of `key` that returned `value`.
     Answer {
-        /// The key.
+        /// The key that was read.
         key: String,
-        /// The value.
+        /// The expected value.
         value: String,
     },
-    /// A property has been violated. What is expected to fail is no fault of the
-    /// run, and neither is what follows from it.
+    /// A property has been violated. An expected violation does not fail the run, and neither do
+    /// its listed consequences.
     Violated {
-        /// The property.
+        /// The property that must be violated.
         property: Property,
-        /// Properties that may fail with it.
+        /// Other properties that may be violated as a consequence.
         also: Vec<Property>,
     },
-    /// Some property has been violated, whichever it is.
+    /// Any property has been violated.
     ViolatedAny,
-    /// Something happens so often. Always with [`Timing::During`].
+    /// An event occurs a given number of times. Always paired with [`TimeConstraint::During`].
     Happens {
-        /// How the number compares.
+        /// The comparison with `times`.
         how_often: HowOften,
-        /// The number.
+        /// The expected number of occurrences.
         times: u32,
-        /// What happens.
+        /// The events to count.
         what: Trigger,
     },
 }
 
-/// At which servers a condition is looked at. A server that is down fulfils none.
+/// The servers on which a condition must hold. A server that is down satisfies no condition.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Where {
-    /// At least one of them.
+    /// At least one of the selected servers.
     Any(Selector),
-    /// Each of them.
+    /// All of the selected servers, of which there must be at least one.
     Every(Selector),
-    /// So many of them, no more and no fewer.
+    /// Exactly this many of the selected servers.
     Exactly(u32, Selector),
-    /// More than half of all servers.
+    /// A majority of all servers.
     Majority,
 }
 
 impl Order {
-    /// What is done to the cluster, by the scenario or by a reader who is asked to.
+    /// Returns the action that this directive performs or prompts the user to perform.
     pub fn action(&self) -> Option<&Action> {
         match self {
             Order::Act(action) | Order::Invite(action) => Some(action),
@@ -405,8 +415,10 @@ impl Order {
 }
 
 impl Scenario {
-    /// Whether an expectation says that this property fails, or may. Where any is
-    /// expected to, so may the steps by which such properties come true.
+    /// Returns whether an expectation requires or permits a violation of `property`.
+    ///
+    /// Expecting any one violation also permits violations of the supporting invariants, which tend
+    /// to fail before the paper's guarantees do.
     pub fn expects_violation(&self, property: Property) -> bool {
         self.expectations.iter().any(|e| match &e.condition {
             Condition::Violated { property: p, also } => {
@@ -417,7 +429,7 @@ impl Scenario {
         })
     }
 
-    /// The violations that are faults of a run: those that nobody expects.
+    /// Returns the violations that the scenario does not expect. These fail the run.
     pub fn unexpected<'a>(
         &self,
         violations: &'a [Violation],
@@ -428,7 +440,7 @@ impl Scenario {
 }
 
 impl Default for Scenario {
-    /// An undisturbed cluster of five, for ten seconds.
+    /// Returns a fault-free scenario that runs five servers for ten seconds.
     fn default() -> Self {
         Scenario {
             title: String::new(),

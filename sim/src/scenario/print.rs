@@ -1,5 +1,5 @@
-//! Writing scenarios, actions and what belongs to them. What is written reads
-//! back as the same thing. Steps and expectations are written in `steps`, options in `setting`.
+//! `Display` implementations that print scenarios, actions and their parts in scenario syntax. The
+//! output parses back to an equivalent value.
 
 mod setting;
 mod steps;
@@ -17,7 +17,7 @@ use crate::run::RunAction;
 use crate::settings::{ClusterSettings, Distribution, MemberSettings, Setting, Span};
 use crate::workload::ClientSettings;
 
-/// A time in microseconds, as the language writes it: in the largest unit that is exact.
+/// Displays a duration in microseconds in the largest unit that is exact: `2s`, `150ms` or `7us`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Us(pub u64);
 
@@ -31,7 +31,7 @@ impl Display for Us {
     }
 }
 
-/// A number, or `off` for none.
+/// Displays a number, or `off` for 0.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct OrOff(pub u64);
 
@@ -44,7 +44,7 @@ impl Display for OrOff {
     }
 }
 
-/// Parts per million as a percentage: `0.1%`.
+/// Displays parts per million as a percentage, such as `0.1%`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Percent(pub u32);
 
@@ -70,7 +70,7 @@ impl Display for Span {
     }
 }
 
-/// A key or value, in quotation marks where a word would not do.
+/// Displays a key or value, quoting it if necessary.
 pub(super) struct Value<'a>(pub(super) &'a str);
 
 impl Display for Value<'_> {
@@ -83,7 +83,7 @@ impl Display for Value<'_> {
     }
 }
 
-/// Words in quotation marks; those inside, and line breaks, are escaped.
+/// Displays a string in quotes, escaping quotes, backslashes and line breaks.
 pub(super) struct Words<'a>(pub(super) &'a str);
 
 impl Display for Words<'_> {
@@ -139,7 +139,7 @@ impl Display for LinkChange {
     }
 }
 
-/// A message by its name: `append 3 from 2 to 5 in term 4`.
+/// Formats the ID as, for example, `append 3 from 2 to 5 in term 4`.
 impl Display for MessageId {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let kind = word_for(&KINDS, &self.kind);
@@ -255,7 +255,7 @@ impl Display for Action {
 }
 
 impl Action {
-    /// The word that it begins with.
+    /// Returns the keyword that starts this action in scenario syntax.
     pub fn verb(&self) -> &'static str {
         let text = self.to_string();
         let first = text.split(' ').next();
@@ -264,7 +264,7 @@ impl Action {
     }
 }
 
-/// Who is asked, if somebody is named.
+/// Writes `word` and the selector, if there is one.
 fn asked(f: &mut Formatter<'_>, word: &str, who: Option<&Selector>) -> fmt::Result {
     who.map_or(Ok(()), |who| write!(f, "{word}{who}"))
 }
@@ -364,7 +364,7 @@ impl Display for Skipped {
     }
 }
 
-/// `812 at 1204511us crash 3`: the event that it is, when, and what.
+/// Formats the event index, time and action, as in `812 at 1204511us crash 3`.
 impl Display for RunAction {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "{} at {} {}", self.number, Us(self.time.0), self.action)

@@ -1,4 +1,4 @@
-//! Writing what an attacker does.
+//! Prints the actions of a network attacker in scenario syntax.
 
 use std::fmt::{self, Display, Formatter};
 

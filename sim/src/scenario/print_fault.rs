@@ -1,4 +1,4 @@
-//! Writing faults of links, servers, disks and clocks.
+//! Prints link, server, disk and clock faults in scenario syntax.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -59,7 +59,7 @@ impl Display for DiskFault {
 impl Display for ClockFault {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            // Parts per thousand are tenths of a per cent, so this is exact.
+            // Converting parts per thousand to parts per million is exact.
             ClockFault::Rate(permille) => write!(f, "rate {}", Percent(permille * 1_000)),
             ClockFault::Ahead(us) => write!(f, "ahead {}", Us(*us)),
             ClockFault::Back(us) => write!(f, "back {}", Us(*us)),

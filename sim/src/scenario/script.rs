@@ -1,4 +1,8 @@
-//! Makes the steps of a scenario happen: which are armed, which are due.
+//! Scheduler for the steps of a scenario.
+//!
+//! A step is armed at the start of the run or, if it begins with `then`, when the preceding step
+//! runs. A timed step then goes straight into the queue. A triggered step waits for a matching
+//! event first.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,13 +13,14 @@ use super::{Happening, Order, Scenario, Step, Trigger, When};
 use crate::action::{Action, Selector};
 use crate::event::{Denial, Effect, Event};
 
-/// How far a scenario has come in a run.
+/// The pending steps of a scenario and the server names bound so far.
 #[derive(Clone, Debug)]
 pub(crate) struct Script {
     scenario: Arc<Scenario>,
-    /// Steps whose time is known, the first one last.
+    /// Time and index of each scheduled step, sorted in descending order so that the next one is
+    /// last.
     due: Vec<(Time, usize)>,
-    /// Steps that wait for something to happen, in the order of their lines.
+    /// Indexes of the steps that are waiting for a trigger.
     armed: Vec<usize>,
     names: BTreeMap<String, Vec<ServerId>>,
 }
@@ -29,7 +34,7 @@ impl Script {
             scenario,
         };
         let steps = script.scenario.steps.iter().enumerate();
-        // A first line that says "then" has nothing to wait for.
+        // A `then` on the first step has no predecessor to wait for.
         let free = steps.filter(|(place, step)| *place == 0 || !step.then);
         let free: Vec<usize> = free.map(|(place, _)| place).collect();
         for place in free {
@@ -38,20 +43,20 @@ impl Script {
         script
     }
 
-    /// When the next order is due.
+    /// Returns the time of the next scheduled step.
     #[inline]
     pub(crate) fn next_time(&self) -> Option<Time> {
         self.next().map(|(time, _)| time)
     }
 
-    /// The same, and the place of its step.
+    /// Returns the time and index of the next scheduled step.
     #[inline]
     pub(crate) fn next(&self) -> Option<(Time, usize)> {
         self.due.last().copied()
     }
 
-    /// The steps whose time is known, with it and their places, and those that wait
-    /// for something to happen.
+    /// Returns the scheduled steps with their times and indexes, and the steps that are waiting for
+    /// a trigger.
     pub(crate) fn upcoming(&self) -> (Vec<(Time, usize, Step)>, Vec<Step>) {
         let step = |place: usize| self.scenario.steps.get(place).cloned();
         let due = self.due.iter().rev();
@@ -60,13 +65,15 @@ impl Script {
         (due.collect(), armed.collect())
     }
 
-    /// The next order that is due, in the order of times and lines.
+    /// Takes the next step's directive if it is due by `now`. Simultaneous steps run in source
+    /// order.
     pub(crate) fn take_due(&mut self, now: Time) -> Option<Order> {
         let time = self.next_time()?;
         (time <= now).then(|| self.take_next(now))?
     }
 
-    /// The next order whose time is known. What waits for it goes on from now.
+    /// Takes the next scheduled step's directive, even if it is not due yet. Reschedules a
+    /// repeating step and arms a following `then` step at `now`.
     pub(crate) fn take_next(&mut self, now: Time) -> Option<Order> {
         let (time, place) = self.due.pop()?;
         let scenario = Arc::clone(&self.scenario);
@@ -86,7 +93,7 @@ impl Script {
         Some(order.clone())
     }
 
-    /// What the reader is asked to do, if that is the next order whose time is known.
+    /// Returns the action that the next scheduled step prompts the user to perform, if any.
     pub(crate) fn invited(&self) -> Option<&Action> {
         let (_, place) = self.next()?;
         match &self.scenario.steps.get(place)?.order {
@@ -99,7 +106,7 @@ impl Script {
         self.due.is_empty() && self.armed.is_empty()
     }
 
-    /// Nothing happens any more.
+    /// Cancels all remaining steps.
     pub(crate) fn end(&mut self) {
         self.forget_before(usize::MAX);
     }
@@ -109,7 +116,7 @@ impl Script {
         self.armed.retain(|&other| other >= place);
     }
 
-    /// The next order that is due, if it gives servers a name.
+    /// Takes the next step if it is due and binds a name.
     pub(crate) fn take_name(&mut self, now: Time) -> Option<(Selector, String)> {
         let (_, place) = self.next()?;
         if !matches!(self.scenario.steps.get(place)?.order, Order::Name { .. }) {
@@ -130,7 +137,7 @@ impl Script {
             When::At(time) => self.set_due(place, time.max(now)),
             When::Every { from, .. } => self.set_due(place, from.max(now)),
             When::Now => self.set_due(place, now),
-            // One that follows a step that repeats may still wait since the last time.
+            // The successor of a repeating step may still be armed from the previous repetition.
             When::On(_) if self.armed.contains(&place) => {}
             When::On(_) => self.armed.push(place),
         }
@@ -147,7 +154,8 @@ impl Script {
         self.due.insert(before, step);
     }
 
-    /// Something happened; `meant_by` says whom a selector means, names aside.
+    /// Schedules the armed steps whose triggers match `event`. `resolve` evaluates selectors other
+    /// than names.
     pub(crate) fn observe(
         &mut self,
         event: &Event,
@@ -195,7 +203,7 @@ impl Script {
         }
     }
 
-    /// The servers with this name.
+    /// Returns the servers bound to `name`.
     pub(crate) fn named(&self, name: &str) -> Option<&[ServerId]> {
         self.names.get(name).map(Vec::as_slice)
     }
@@ -206,7 +214,7 @@ impl Script {
 }
 
 impl Happening {
-    /// Whether it happens to a client, or to what one asked for.
+    /// Returns whether this kind of event involves a client or its request.
     pub(super) fn concerns_clients(self) -> bool {
         matches!(
             self,
@@ -220,7 +228,8 @@ impl Happening {
     }
 }
 
-/// Each time that this happens in an event, at servers that are meant.
+/// Yields one item for each match of the trigger in `event`, at servers accepted by
+/// `matches_server`.
 pub(super) fn happenings<'a>(
     Trigger { what, client, .. }: &Trigger,
     event: &'a Event,
@@ -268,13 +277,13 @@ fn happens(what: Happening, note: &Note) -> bool {
     }
 }
 
-/// Where an effect took place.
+/// The participant at which an effect occurred.
 enum At {
     Server(ServerId),
     Client,
 }
 
-/// Where the effect took place, if it is what is waited for.
+/// Returns the location of `effect` if it matches `kind`.
 fn takes_effect(what: Happening, effect: &Effect) -> Option<At> {
     match (what, effect) {
         (Happening::Apply(least), Effect::Applied { server, last, .. }) => {

@@ -1,5 +1,7 @@
-//! What was seen when something that a scenario expects did not come out: a value, so
-//! that who shows it can say it in another language. Its English words are here.
+//! Details of a failed expectation.
+//!
+//! They are structured data so that front ends can localize them. The `Display` implementations
+//! provide the English text.
 
 use std::fmt;
 
@@ -8,59 +10,59 @@ use raftworks_core::{Index, Position, ServerId, Term, Time};
 use super::print::Us;
 use crate::check::Violation;
 
-/// What was seen when an expectation did not come out.
+/// The point at which an expectation failed, and the cluster's state at that point.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Seen {
-    /// At this time it was certain.
+    /// The failure became certain at this time.
     At(Time, Instead),
-    /// It was not certain before the end.
+    /// The expectation was still unmet at the end of the run.
     ToTheEnd(Instead),
-    /// The run ended after this time, before anything was certain.
+    /// The run stopped at this time, before the result was known.
     TooShort(Time),
 }
 
-/// What was so instead.
+/// The part of the cluster's actual state that is relevant to a failed expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Instead {
-    /// Who leads.
+    /// The current leader, if any.
     Leader(Option<ServerId>),
-    /// How each server was; `None` is down.
+    /// The state of each server, or `None` for a server that is down.
     Servers(Vec<(ServerId, Option<State>)>),
-    /// How each server was while nobody led.
+    /// The state of each server while there was no leader.
     Leaderless(Vec<(ServerId, Option<State>)>),
-    /// What the reader's client was told last: a read and its value.
+    /// The user's last read and its result, or `None` if no request has completed.
     Answer(Option<String>),
-    /// The last answer was no read's: this write is done.
+    /// The user's last completed request was this write, not a read.
     Wrote(String),
-    /// The first violation of each property that failed.
+    /// The first violation of each violated property.
     Violations(Vec<Violation>),
-    /// How often it happened.
+    /// The number of times the counted event occurred.
     Happened(u32),
 }
 
-/// How a server was, as far as it matters.
+/// The part of a server's actual state that is relevant to a failed expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum State {
-    /// The last entry that it knew to be committed.
+    /// The commit index.
     Committed(Index),
-    /// A key and its value: `x=5`.
+    /// A key and its value, such as `x=5`.
     Value(String),
-    /// The last entry of its log, and the last that it applied.
+    /// The last log entry and the last applied index.
     Log(Position, Index),
-    /// The terms of the entries in its log.
+    /// The terms of the log entries.
     Terms(Vec<Term>),
-    /// Its term.
+    /// The current term.
     Term(Term),
-    /// The voters of its configuration, how far that has come.
+    /// The voters and status of the latest configuration.
     Voters(Vec<ServerId>, Stage),
 }
 
-/// How far a change of the members has come at a server.
+/// The status of a server's latest configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Stage {
-    /// It is committed.
+    /// The configuration is committed and not joint.
     Committed,
-    /// It is not committed.
+    /// The configuration is neither committed nor joint.
     Uncommitted,
     /// The configuration is joint.
     Joint,
@@ -112,7 +114,7 @@ fn one_server(f: &mut fmt::Formatter<'_>, (id, state): &(ServerId, Option<State>
     }
 }
 
-/// Several of a kind, with semicolons between them.
+/// Writes `items` separated by semicolons.
 fn list<T>(
     f: &mut fmt::Formatter<'_>,
     items: &[T],

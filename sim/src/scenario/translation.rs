@@ -1,24 +1,26 @@
-//! What a scenario tells its reader, in other languages. Nothing that happens depends
-//! on it: a translation belongs to a text, wherever that stands.
+//! Translations of a scenario's user-facing text.
+//!
+//! A translation is keyed by its source string, so it applies wherever that string appears.
+//! Translations never affect the simulation.
 
 use std::fmt::{self, Formatter};
 
 use super::print::Words;
 use super::{Order, Scenario};
 
-/// A text of a scenario in another language.
+/// A translation of one string in a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Translation {
-    /// The language, by its code: `de`.
+    /// Language code, such as `de`.
     pub language: String,
-    /// The text as the scenario has it.
+    /// The original string.
     pub of: String,
-    /// The same in that language.
+    /// The translated string.
     pub text: String,
 }
 
 impl Order {
-    /// What it tells the reader, in the order of its line.
+    /// Returns the directive's user-facing strings, in source order.
     pub fn texts(&self) -> Vec<&str> {
         match self {
             Order::Say { text, .. } | Order::Remember(text) => vec![text],
@@ -35,7 +37,7 @@ impl Order {
 }
 
 impl Scenario {
-    /// All that it tells the reader, from its title to its last question.
+    /// Returns all user-facing strings: the title, the description and the text of each step.
     pub fn texts(&self) -> impl Iterator<Item = &str> {
         let steps = self.steps.iter().flat_map(|step| step.order.texts());
         [self.title.as_str(), self.about.as_str()]
@@ -43,19 +45,19 @@ impl Scenario {
             .chain(steps)
     }
 
-    /// One of its texts in this language, or as it is if nobody translated it.
+    /// Returns `text` translated into `language`, or `text` itself if there is no translation.
     pub fn in_language<'a>(&'a self, language: &str, text: &'a str) -> &'a str {
         self.translation(language, text).unwrap_or(text)
     }
 
-    /// One of its texts in this language, if somebody translated it.
+    /// Returns the translation of `text` into `language`, if there is one.
     pub fn translation(&self, language: &str, text: &str) -> Option<&str> {
         let mut all = self.translations.iter();
         let found = all.find(|known| known.language == language && known.of == text);
         found.map(|known| known.text.as_str())
     }
 
-    /// Writes the lines that follow one with these texts.
+    /// Writes an `in <language> …` line for each language in which all of `texts` are translated.
     pub(super) fn write_translations(&self, f: &mut Formatter<'_>, texts: &[&str]) -> fmt::Result {
         let Some(first) = texts.first() else {
             return Ok(());

@@ -1,4 +1,4 @@
-//! The words of the language, each named once for reading and writing.
+//! Keyword tables of the scenario language, shared by the parser and the printer.
 
 use super::{Happening, HowOften, Topic};
 use crate::action::{Action, Selector};
@@ -9,7 +9,7 @@ use crate::settings::Limit;
 use crate::workload::Spread;
 use raftworks_core::Index;
 
-/// What a step can wait for. Those with an index may be followed by one.
+/// Trigger keywords. `commit` and `apply` may be followed by a log index.
 pub(super) const HAPPENINGS: [(&str, Happening); 26] = [
     ("election", Happening::Election),
     ("split-vote", Happening::SplitVote),
@@ -39,14 +39,14 @@ pub(super) const HAPPENINGS: [(&str, Happening); 26] = [
     ("regressed", Happening::Regressed),
 ];
 
-/// What a client can learn of its request.
+/// Kinds of reply that may follow the `reply` trigger.
 pub(super) const REPLIES: [(&str, Reply); 3] = [
     ("done", Reply::Done),
     ("unequal", Reply::Unequal),
     ("value", Reply::Value),
 ];
 
-/// The kinds of messages.
+/// Message kinds.
 pub(super) const KINDS: [(&str, MessageKind); 15] = [
     ("vote-request", MessageKind::RequestVote),
     ("vote-reply", MessageKind::RequestVoteReply),
@@ -65,7 +65,7 @@ pub(super) const KINDS: [(&str, MessageKind); 15] = [
     ("key-reply", MessageKind::KeyReply),
 ];
 
-/// What an action begins with.
+/// Keywords that start an action.
 pub(crate) const VERBS: [&str; 53] = [
     "crash",
     "restart",
@@ -122,7 +122,7 @@ pub(crate) const VERBS: [&str; 53] = [
     "renew-keys",
 ];
 
-/// The place of an action's word in that list.
+/// Returns the index of the action's keyword in [`VERBS`].
 pub(crate) fn verb_place(action: &Action) -> usize {
     let verb = action.verb();
     let place = VERBS.iter().position(|known| *known == verb);
@@ -130,14 +130,14 @@ pub(crate) fn verb_place(action: &Action) -> usize {
     place.unwrap_or_default()
 }
 
-/// What a [`Fault`](crate::fault::Fault) begins with; a crash is one, too, when it
-/// says what survives.
+/// Keywords that start a [`Fault`](crate::fault::Fault). `crash` also does if it specifies which
+/// writes survive.
 pub(super) const FAULT_VERBS: [&str; 13] = [
     "clog", "unclog", "flap", "bridge", "ring", "chain", "delay", "deliver", "slow", "backup",
     "rollback", "disk", "clock",
 ];
 
-/// What can happen to a disk.
+/// Disk faults.
 pub(super) const DISK_WORDS: [(&str, u8); 8] = [
     ("takes", 0),
     ("stuck", 1),
@@ -149,11 +149,11 @@ pub(super) const DISK_WORDS: [(&str, u8); 8] = [
     ("well", 7),
 ];
 
-/// What can happen to a clock.
+/// Clock faults.
 pub(super) const CLOCK_WORDS: [(&str, u8); 4] =
     [("rate", 0), ("ahead", 1), ("back", 2), ("right", 3)];
 
-/// The options of Raft.
+/// Raft options.
 pub(super) const OPTIONS: [&str; 18] = [
     "pre-vote",
     "check-quorum",
@@ -175,7 +175,7 @@ pub(super) const OPTIONS: [&str; 18] = [
     "protection",
 ];
 
-/// What one server can have for itself.
+/// Settings that can be overridden per server.
 pub(super) const OWN: [&str; 9] = [
     "election-timeout",
     "heartbeat",
@@ -188,7 +188,7 @@ pub(super) const OWN: [&str; 9] = [
     "rule",
 ];
 
-/// The bounds that an option can move.
+/// Resource limits that `option limit` can set.
 pub(super) const LIMITS: [(&str, Limit); 11] = [
     ("command-bytes", Limit::CommandBytes),
     ("message-bytes", Limit::MessageBytes),
@@ -203,7 +203,7 @@ pub(super) const LIMITS: [(&str, Limit); 11] = [
     ("messages-per-second", Limit::MessagesPerSecond),
 ];
 
-/// What makes the answer to a read current.
+/// Read modes.
 pub(super) const READ_MODES: [(&str, ReadMode); 4] = [
     ("index", ReadMode::Index),
     ("lease", ReadMode::Lease),
@@ -211,7 +211,7 @@ pub(super) const READ_MODES: [(&str, ReadMode); 4] = [
     ("log", ReadMode::Log),
 ];
 
-/// What of a link can be different, in the order in which it is written.
+/// Link properties, in canonical order.
 pub(super) const LINK_WORDS: [(&str, u8); 8] = [
     ("latency", 0),
     ("loss", 1),
@@ -223,14 +223,14 @@ pub(super) const LINK_WORDS: [(&str, u8); 8] = [
     ("capacity", 7),
 ];
 
-/// How a client chooses among keys.
+/// Key distributions of a client workload.
 pub(super) const SPREADS: [(&str, Spread); 3] = [
     ("uniform", Spread::Uniform),
     ("zipf", Spread::Zipf),
     ("hot", Spread::Hot),
 ];
 
-/// What is said of a client, in the order in which it is written.
+/// Clauses of a `client` line, in canonical order.
 pub(super) const CLIENT_WORDS: [&str; 11] = [
     "pause",
     "every",
@@ -245,13 +245,13 @@ pub(super) const CLIENT_WORDS: [&str; 11] = [
     "abandon",
 ];
 
-/// In the place of a value: that there is none.
+/// Keyword for an absent value.
 pub(super) const NOTHING: &str = "nothing";
 
-/// What an order begins with, actions aside.
+/// Keywords that start a directive other than an action.
 pub(super) const ORDERS: [&str; 5] = ["say", "ask", "remember", "invite", "name"];
 
-/// What a text can be about.
+/// Caption topics.
 pub(super) const TOPICS: [(&str, Topic); 9] = [
     ("writes", Topic::Writes),
     ("messages", Topic::Messages),
@@ -264,7 +264,7 @@ pub(super) const TOPICS: [(&str, Topic); 9] = [
     ("members", Topic::Members),
 ];
 
-/// What a line begins with.
+/// Keywords that start a line.
 pub(super) const STATEMENTS: [&str; 24] = [
     "title",
     "about",
@@ -292,7 +292,7 @@ pub(super) const STATEMENTS: [&str; 24] = [
     "in",
 ];
 
-/// Lines that a scenario has at most once.
+/// Statements that may appear at most once.
 pub(super) const SINGLE: [&str; 13] = [
     "title",
     "about",
@@ -309,7 +309,7 @@ pub(super) const SINGLE: [&str; 13] = [
     "members",
 ];
 
-/// What a condition begins with, values of keys aside.
+/// Keywords that start a condition other than `key=value`.
 pub(super) const CONDITIONS: [&str; 8] = [
     "leader",
     "commit",
@@ -321,7 +321,7 @@ pub(super) const CONDITIONS: [&str; 8] = [
     "answer",
 ];
 
-/// Words that mean servers and therefore cannot be names.
+/// Selector keywords. These cannot be used as names.
 pub(super) static SELECTORS: [(&str, Selector); 16] = [
     ("leader", Selector::Leader),
     ("follower", Selector::Follower),
@@ -341,25 +341,25 @@ pub(super) static SELECTORS: [(&str, Selector); 16] = [
     ("oldest", Selector::Oldest),
 ];
 
-/// Words that stand where a name could, and therefore cannot be names.
+/// Other keywords that cannot be used as names, because they may appear in the same position.
 pub(super) const RESERVED: [&str; 17] = [
     "by", "at", "from", "to", "on", "as", "in", "after", "any", "every", "exactly", "of", "term",
     "server", "client", "with", "without",
 ];
 
-/// How often something happens.
+/// Comparisons for event counts.
 pub(super) const COUNTS: [(&str, HowOften); 3] = [
     ("exactly", HowOften::Exactly),
     ("at-least", HowOften::AtLeast),
     ("at-most", HowOften::AtMost),
 ];
 
-/// The word for a kind of message.
+/// Returns the keyword for a message kind.
 pub(crate) fn kind_word(kind: MessageKind) -> &'static str {
     word_for(&KINDS, &kind)
 }
 
-/// The word for a value.
+/// Returns the keyword for `value` in the table `words`, or `?` if it has none.
 pub(super) fn word_for<T: PartialEq>(words: &[(&'static str, T)], value: &T) -> &'static str {
     let known = words.iter().find(|(_, other)| other == value);
     known.map_or("?", |(word, _)| word)

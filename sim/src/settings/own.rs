@@ -1,43 +1,44 @@
-//! What can be different for one server.
+//! Per-server overrides of cluster-wide settings.
 
 use raftworks_core::{Config, Rule};
 
 use super::Span;
 
-/// A setting that one server has for itself, whatever all others have.
+/// A setting for one server that takes precedence over the cluster-wide value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Own {
-    /// Its election timeout.
+    /// The range from which election timeouts are chosen.
     ElectionTimeout(Span),
-    /// How often it sends heartbeats when it leads, in microseconds.
+    /// The heartbeat interval, in microseconds.
     Heartbeat(u64),
-    /// Whether it asks before it starts an election.
+    /// Whether the server runs a pre-vote before each election.
     PreVote(bool),
-    /// Whether it steps down when it leads without a quorum.
+    /// Whether the server steps down as leader when it loses contact with a quorum.
     CheckQuorum(bool),
-    /// Whether it refuses votes while a leader is alive.
+    /// Whether the server refuses votes while it has a live leader.
     Stickiness(bool),
-    /// Whether it starts elections; one that does not never leads.
+    /// Whether the server starts elections. If not, it never becomes leader.
     Campaign(bool),
-    /// How long it takes to apply an entry, in microseconds.
+    /// The time to apply one entry, in microseconds.
     Apply(u64),
-    /// How long it takes to load a snapshot, in microseconds.
+    /// The time to load a snapshot, in microseconds.
     Load(u64),
-    /// Whether it keeps a rule of Raft, as all others do.
+    /// Whether a Raft rule is enabled on the server.
     Rule(Rule, bool),
 }
 
-/// How long a state machine takes, in microseconds.
+/// The simulated latency of a state machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Pace {
-    /// To apply an entry.
+    /// The time to apply one entry, in microseconds.
     pub apply_us: u64,
-    /// To load a snapshot.
+    /// The time to load a snapshot, in microseconds.
     pub load_us: u64,
 }
 
 impl Own {
-    /// Whether both are about the same thing: the later one counts.
+    /// Returns whether both override the same setting, so that the later one supersedes the
+    /// earlier.
     pub(super) fn replaces(self, other: Own) -> bool {
         match (self, other) {
             (Own::Rule(rule, _), Own::Rule(other, _)) => rule == other,
@@ -54,7 +55,7 @@ impl Own {
             Own::Heartbeat(us) => config.heartbeat_interval_us = us,
             Own::PreVote(on) => config.pre_vote = on,
             Own::CheckQuorum(on) => config.check_quorum = on,
-            // A lease rests on it.
+            // Leases are safe only with leader stickiness.
             Own::Stickiness(on) => config.leader_stickiness = on || config.lease_reads,
             Own::Campaign(on) => config.campaigns = on,
             Own::Apply(us) => pace.apply_us = us,

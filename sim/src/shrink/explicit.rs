@@ -1,6 +1,5 @@
-//! Chance becomes choice: links that lose and repeat at random become links that do
-//! not, and a step for each message that was lost or repeated. Which of those
-//! matter is then found out like with any other step.
+//! Shrinking pass that replaces random message loss and duplication with explicit `drop` and
+//! `duplicate` steps. The step-removal passes can then find which of them matter.
 
 use std::sync::Arc;
 
@@ -15,10 +14,11 @@ use crate::link::LinkChange;
 use crate::scenario::{Order, Scenario, Step, When};
 use crate::world::World;
 
-/// With more steps than this, chance is the shorter description.
+/// Maximum number of explicit steps. Beyond this, the probabilities are the simpler description.
 const MAX_EXPLICIT: usize = 300;
 
-/// The same run, as nearly as steps can say it, without chance on its links.
+/// Proposes a scenario that reproduces the run's random losses and duplicates as steps, as closely
+/// as steps allow.
 pub(super) fn faults(best: &Scenario, found: &Found, number: usize) -> Next {
     if number > 0 || !has_chance(best) {
         return Next::Over;
@@ -71,7 +71,8 @@ fn without_chance(scenario: &mut Scenario) {
     });
 }
 
-/// A step for each message that chance lost or repeated.
+/// Returns one step per message that was randomly lost or duplicated, or `None` if there are too
+/// many.
 fn what_happened(best: &Scenario, found: &Found) -> Option<Vec<Step>> {
     let mut world = World::new(Arc::new(best.clone()), best.seed);
     let mut steps = Vec::new();
@@ -88,7 +89,7 @@ fn what_happened(best: &Scenario, found: &Found) -> Option<Vec<Step>> {
                 (_, Fate::Lost) => Action::Drop(*id),
                 _ => continue,
             };
-            // A message can be named as soon as it is on its way.
+            // A step can refer to a message as soon as it is in flight.
             steps.push(at(world.now().after_us(1), action));
             if steps.len() > MAX_EXPLICIT {
                 return None;

@@ -1,12 +1,12 @@
-//! Makes a scenario that breaks something as small as it can: fewer steps, servers
-//! and clients, plainer settings, readable times; and it still breaks the same thing.
+//! Shrinks a failing scenario to a minimal one that fails in the same way.
 //!
-//! Every candidate is printed, read and run before it is kept, so that what comes
-//! out is a text that reproduces. It is 1-minimal: no single step can be left out,
-//! no client, no server. This file owns the search; what is tried is in `passes`,
-//! and `steps`, `settings`, `servers`, `explicit` and `times` make the candidates.
-//! Nothing here needs more than a scenario, so it works in a page's worker, too:
-//! [`Shrinker::step`] does as many runs as it is told to and comes back.
+//! The shrinker greedily removes steps, servers and clients, resets settings to their defaults and
+//! rounds times, until a full round of passes makes no progress. The result is 1-minimal: removing
+//! any single step, client or server loses the failure.
+//!
+//! Every candidate is printed, parsed and run before it is accepted, so the resulting text
+//! reproduces the failure. The search needs only the scenario and runs incrementally through
+//! [`Shrinker::step`], so it also works in a web worker.
 
 mod explicit;
 mod passes;
@@ -25,21 +25,21 @@ use crate::workload::ClientSettings;
 use self::passes::{Next, PASSES};
 pub use self::target::{Found, Target};
 
-/// Candidates may take so many times as many events as what they are made from.
+/// Event budget of a candidate, as a multiple of the events that the best scenario needs to fail.
 const MOST_TIMES_EVENTS: u64 = 2;
-/// And so many more, so that short runs have room.
+/// Added to the event budget, so that short runs have some slack.
 const MORE_EVENTS: u64 = 2_000;
 
-/// A search for a smaller scenario.
+/// An incremental search for a smaller scenario with the same failure.
 #[derive(Clone, Debug)]
 pub struct Shrinker {
     target: Target,
     best: Arc<Scenario>,
     found: Found,
-    /// Which pass is under way, and how far it is.
+    /// Index of the current pass. `cursor` is the position within that pass.
     pass: usize,
     cursor: usize,
-    /// Whether this round made anything smaller: if so, another one follows.
+    /// Whether this round has accepted a candidate, in which case another round follows.
     changed: bool,
     done: bool,
     runs: u64,
@@ -47,8 +47,8 @@ pub struct Shrinker {
 }
 
 impl Shrinker {
-    /// Begins with this scenario under this seed; `None` when that does not do
-    /// what the target says.
+    /// Starts shrinking `scenario` with `seed`. Returns `None` if that run does not reproduce
+    /// `target`.
     pub fn new(scenario: &Scenario, seed: u64, target: Target) -> Option<Shrinker> {
         let mut first = scenario.clone();
         first.seed = seed;
@@ -67,8 +67,7 @@ impl Shrinker {
         })
     }
 
-    /// Tries so many candidates, or fewer when nothing is left to try. Says
-    /// whether that is so.
+    /// Tries up to `candidates` candidates, and returns whether shrinking has finished.
     pub fn step(&mut self, candidates: u32) -> bool {
         for _ in 0..candidates {
             if self.done {
@@ -79,18 +78,19 @@ impl Shrinker {
         self.done
     }
 
-    /// Whether nothing is left to try.
+    /// Returns whether shrinking has finished.
     pub fn is_done(&self) -> bool {
         self.done
     }
 
-    /// The smallest scenario so far. Its own seed and end make it reproduce.
+    /// Returns the smallest failing scenario so far. It reproduces the failure with its own seed
+    /// and end time.
     pub fn best(&self) -> &Arc<Scenario> {
         &self.best
     }
 
-    /// The smallest scenario so far as a test: it expects what goes wrong in it,
-    /// where the language has words for that.
+    /// Returns the smallest scenario so far as a regression test. If the target is a property
+    /// violation, the scenario gains an expectation for it.
     pub fn as_test(&self) -> Scenario {
         let mut scenario = Scenario::clone(&self.best);
         if let Target::Violates(property) = self.target {
@@ -104,22 +104,22 @@ impl Shrinker {
         scenario
     }
 
-    /// Where the target is met in it.
+    /// Returns where the failure occurs in the smallest scenario so far.
     pub fn found(&self) -> &Found {
         &self.found
     }
 
-    /// What it must do.
+    /// Returns the failure that is being preserved.
     pub fn target(&self) -> Target {
         self.target
     }
 
-    /// How many runs that took so far.
+    /// Returns the number of simulation runs so far.
     pub fn runs(&self) -> u64 {
         self.runs
     }
 
-    /// How many candidates were smaller and did the same.
+    /// Returns the number of candidates accepted so far.
     pub fn kept(&self) -> u64 {
         self.kept
     }
@@ -139,12 +139,12 @@ impl Shrinker {
                 if !self.keep(&candidate) {
                     self.cursor += 1;
                 }
-                // What is at this place now is something else: it is tried next.
+                // On success the cursor stays, because it now refers to a different candidate.
             }
         }
     }
 
-    /// A round that changed nothing is the last.
+    /// Starts another round, or finishes if this one accepted no candidate.
     fn end_round(&mut self) {
         self.done = !self.changed;
         self.changed = false;
@@ -152,7 +152,8 @@ impl Shrinker {
         self.cursor = 0;
     }
 
-    /// Takes a candidate if it can be written down, read again, and does the same.
+    /// Accepts `candidate` if it still fails in the same way after being printed and parsed.
+    /// Returns whether it was accepted.
     fn keep(&mut self, candidate: &Scenario) -> bool {
         let Ok(candidate) = Scenario::parse(&candidate.to_string()) else {
             return false;
@@ -175,8 +176,8 @@ impl Shrinker {
     }
 }
 
-/// Whether a client reads by a lease that no server has. It never gets an answer, which would
-/// take the place of whatever kept the cluster from recovering.
+/// Returns whether a client uses lease reads although leases are disabled. Such reads never
+/// succeed, which would mask the original liveness failure.
 fn reads_in_vain(scenario: &Scenario) -> bool {
     let cluster = &scenario.cluster;
     let by_lease = |client: &ClientSettings| client.read_mode == ReadMode::Lease;

@@ -1,6 +1,7 @@
-//! What is tried, in order. A pass makes candidates from the best scenario so far,
-//! one for each number from 0 on. Each candidate is simpler by some measure that
-//! no later pass makes worse, so the search ends.
+//! The ordered list of shrinking passes.
+//!
+//! A pass maps the best scenario so far and a cursor, counted from 0, to a candidate. Each
+//! candidate is simpler by a measure that no later pass makes worse, so shrinking terminates.
 
 use super::explicit;
 use super::servers;
@@ -10,18 +11,18 @@ use super::target::Found;
 use super::times;
 use crate::scenario::Scenario;
 
-/// What a pass has to offer.
+/// The output of a pass for one cursor value.
 pub(super) enum Next {
-    /// This is simpler; whether it does the same must be tried.
+    /// A simpler scenario, which must be run to see whether it still fails.
     Try(Box<Scenario>),
-    /// This number has nothing to offer, a later one may.
+    /// No candidate at this cursor value, but there may be more.
     Nothing,
-    /// No number from here on has anything to offer.
+    /// No more candidates.
     Over,
 }
 
 impl Next {
-    /// A change of the best scenario, unless it changes nothing.
+    /// Applies `change` to a copy of `best`. Returns `Skip` if that changes nothing.
     pub(super) fn change(best: &Scenario, change: impl FnOnce(&mut Scenario)) -> Next {
         let mut candidate = best.clone();
         change(&mut candidate);
@@ -35,7 +36,8 @@ impl Next {
 
 type Pass = fn(&Scenario, &Found, usize) -> Next;
 
-/// All passes: what makes runs short comes first, since all that follow run them.
+/// All passes, in order. Those that shorten the run come first, because they speed up all later
+/// ones.
 pub(super) const PASSES: [Pass; 12] = [
     times::cut,
     steps::without_words,

@@ -1,5 +1,5 @@
-//! Fewer servers: one goes, with every step that names it, and those after it get
-//! the numbers before theirs.
+//! Shrinking pass that removes one server, drops the steps that refer to it, and renumbers the
+//! servers after it.
 
 use raftworks_core::ServerId;
 
@@ -10,11 +10,11 @@ use crate::flight::{Address, MessageId};
 use crate::scenario::{Order, Scenario, Step, When};
 use crate::settings::MemberSettings;
 
-/// Everything that is drawn is drawn for somebody: with one server less, much
-/// happens at other times. So a few other seeds are tried, too.
+/// Number of seeds tried per removal. Random values are keyed by server ID, so removing a server
+/// changes the timing of the run, and the failure may need another seed.
 const SEEDS: usize = 4;
 
-/// Each server, the last one first: then nobody needs another number.
+/// Proposes removing each server, starting with the last, which needs no renumbering.
 pub(super) fn without_one(best: &Scenario, _: &Found, number: usize) -> Next {
     let servers = best.cluster.servers;
     let (server, seed) = (number / SEEDS, number % SEEDS);
@@ -50,7 +50,7 @@ pub(super) fn without_one(best: &Scenario, _: &Found, number: usize) -> Next {
     })
 }
 
-/// Gives a server its new number; says whether it is still there.
+/// Updates `id` for the removal of server `removed`. Returns `false` if `id` is that server.
 fn renumber(id: &mut ServerId, gone: ServerId) -> bool {
     if *id > gone {
         id.0 -= 1;
@@ -67,7 +67,7 @@ fn leave_out(members: &mut MemberSettings, gone: ServerId) {
     ] {
         list.retain_mut(|id| renumber(id, gone));
     }
-    // Whether the sizes still fit is found out by reading it.
+    // Quorum sizes that are now invalid are rejected when the candidate is parsed.
 }
 
 fn selector(who: &mut Selector, gone: ServerId) -> bool {
@@ -93,8 +93,10 @@ fn step(step: &mut Step, gone: ServerId) -> bool {
     }
 }
 
-/// What an action of another kind names is found out by reading it: a server
-/// that there is not is an error.
+/// Renumbers the servers in `action` and returns whether to keep it.
+///
+/// Faults and attacks are left unchanged. If one refers to a server that no longer exists, the
+/// candidate fails to parse.
 fn action(action: &mut Action, gone: ServerId) -> bool {
     let selectors = action.selectors_mut();
     if !selectors
@@ -106,7 +108,7 @@ fn action(action: &mut Action, gone: ServerId) -> bool {
     }
     match action {
         Action::Partition(groups) => {
-            // One group that stands alone is isolated.
+            // A partition needs two groups, unless it started as a single isolated group.
             let least = groups.len().min(2);
             for group in groups.iter_mut() {
                 group.retain_mut(|who| selector(who, gone));

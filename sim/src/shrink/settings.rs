@@ -1,15 +1,15 @@
-//! Plainer settings: what differs from an undisturbed cluster goes, one thing at a
-//! time.
+//! Shrinking passes that remove clients, reset settings to their defaults one at a time, and try
+//! small seeds.
 
 use super::passes::Next;
 use super::target::Found;
 use crate::scenario::Scenario;
 use crate::settings::{ClusterSettings, Span};
 
-/// Seeds from 1 on that are tried in place of a large one.
+/// Number of small seeds, starting at 1, to try in place of a larger one.
 const SMALL_SEEDS: usize = 8;
 
-/// Each client that acts by itself.
+/// Proposes removing each workload client.
 pub(super) fn without_client(best: &Scenario, _: &Found, number: usize) -> Next {
     if number >= best.cluster.clients.len() {
         return Next::Over;
@@ -19,11 +19,11 @@ pub(super) fn without_client(best: &Scenario, _: &Found, number: usize) -> Next 
     })
 }
 
-/// Each setting as it is when nobody says anything.
+/// Proposes resetting each setting to its default or to a fixed value.
 pub(super) fn plainer(best: &Scenario, _: &Found, number: usize) -> Next {
     let plain = ClusterSettings::default();
     let resets: [&dyn Fn(&mut ClusterSettings); 12] = [
-        // What a run would be without any of it, first.
+        // First try resetting everything at once.
         &|cluster| {
             let (servers, clients) = (cluster.servers, cluster.clients.clone());
             let logs = cluster.logs.clone();
@@ -47,7 +47,8 @@ pub(super) fn plainer(best: &Scenario, _: &Found, number: usize) -> Next {
         &|cluster| cluster.heartbeat_us = plain.heartbeat_us,
     ];
     if let Some(reset) = resets.get(number) {
-        // Exact spans are plainer than the default ones, which must not come back.
+        // Fixed delays are simpler than the default ranges. Resetting them would make the search
+        // cycle.
         let exact = |span: Span| span.min_us == span.max_us;
         let undone = match number {
             5 | 6 => exact(best.cluster.link.latency),
@@ -63,7 +64,7 @@ pub(super) fn plainer(best: &Scenario, _: &Found, number: usize) -> Next {
     one_of_many(best, number - resets.len())
 }
 
-/// Each line that may stand more than once: links, logs, options.
+/// Proposes removing each initial link override, initial log and non-default option.
 fn one_of_many(best: &Scenario, number: usize) -> Next {
     if number < best.links.len() {
         return Next::change(best, |scenario| {
@@ -81,7 +82,7 @@ fn one_of_many(best: &Scenario, number: usize) -> Next {
     if number >= changed.len() {
         return Next::Over;
     }
-    // All other options on a plain cluster: what is left is that one's default.
+    // Reset all options, then reapply every one except the one being removed.
     Next::change(best, |scenario| {
         scenario.cluster.options = ClusterSettings::default().options;
         for (place, setting) in changed.iter().enumerate() {
@@ -92,7 +93,7 @@ fn one_of_many(best: &Scenario, number: usize) -> Next {
     })
 }
 
-/// A seed that is easy to type.
+/// Proposes a smaller seed, which is easier to type.
 pub(super) fn smaller_seed(best: &Scenario, _: &Found, number: usize) -> Next {
     let seed = number as u64 + 1;
     if number >= SMALL_SEEDS || seed >= best.seed {

@@ -1,16 +1,16 @@
-//! Fewer steps: halves, quarters, and so on, then one at a time, then in pairs
-//! (delta debugging).
+//! Shrinking passes that remove steps by delta debugging: in ever smaller chunks, then singly, then
+//! in pairs.
 
 use super::passes::Next;
 use super::target::Found;
 use crate::scenario::{Order, Scenario};
 
-/// Pairs are tried of so many steps at most: their number is a square.
+/// Maximum number of steps for which pairs are tried, because the number of pairs is quadratic.
 const MAX_STEPS_FOR_PAIRS: usize = 40;
-/// The largest piece that is left out at once.
+/// Maximum number of steps removed at once.
 const LARGEST_PIECE: usize = 1024;
 
-/// What is said to readers, and what is expected, decides nothing.
+/// Proposes removing the description, expectations and captions, which do not affect the cluster.
 pub(super) fn without_words(best: &Scenario, _: &Found, number: usize) -> Next {
     match number {
         0 => Next::change(best, |scenario| {
@@ -18,7 +18,8 @@ pub(super) fn without_words(best: &Scenario, _: &Found, number: usize) -> Next {
             scenario.expectations.clear();
         }),
         1 => Next::change(best, |scenario| {
-            // A step that follows another would follow something else.
+            // Keep a caption that is followed by a `then` step, which would otherwise wait for a
+            // different step.
             let says: Vec<bool> = scenario
                 .steps
                 .iter()
@@ -44,13 +45,13 @@ fn decides_nothing(order: &Order) -> bool {
     )
 }
 
-/// Pieces of 1024, 512, … and 2 steps, each from every place that is a multiple.
+/// Proposes removing each aligned chunk of 1024, 512, …, 2 steps.
 pub(super) fn without_halves(best: &Scenario, _: &Found, number: usize) -> Next {
     let count = best.steps.len();
     let mut number = number;
     let mut piece = LARGEST_PIECE;
     while piece >= 2 {
-        // A piece that is more than twice as long as all is the same as a smaller one.
+        // Skip chunk sizes of at least twice the step count, which would repeat a smaller size.
         let pieces = if piece >= 2 * count.max(1) {
             0
         } else {
@@ -66,7 +67,7 @@ pub(super) fn without_halves(best: &Scenario, _: &Found, number: usize) -> Next 
     Next::Over
 }
 
-/// Each step alone.
+/// Proposes removing each step.
 pub(super) fn without_one(best: &Scenario, _: &Found, number: usize) -> Next {
     if number >= best.steps.len() {
         return Next::Over;
@@ -74,7 +75,7 @@ pub(super) fn without_one(best: &Scenario, _: &Found, number: usize) -> Next {
     leave_out(best, number, number + 1)
 }
 
-/// Each pair of steps, when there are few.
+/// Proposes removing each pair of steps, if there are few enough.
 pub(super) fn without_pair(best: &Scenario, _: &Found, number: usize) -> Next {
     let count = best.steps.len();
     if count > MAX_STEPS_FOR_PAIRS {

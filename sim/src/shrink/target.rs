@@ -1,4 +1,4 @@
-//! What a run must do to be worth keeping.
+//! The failure that shrinking must preserve, and its detection in a run.
 
 use std::sync::Arc;
 
@@ -12,35 +12,34 @@ use crate::scenario::{Scenario, Step};
 use crate::swarm::{self, Outcome};
 use crate::world::World;
 
-/// What a run must do.
+/// A failure that a shrunk scenario must reproduce.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Target {
-    /// Violate this property.
+    /// The given property is violated.
     Violates(Property),
-    /// Be stopped, since time does not pass any more.
+    /// The run aborts because simulated time stops advancing.
     StandsStill,
-    /// Be stopped, since a link carries more and more messages.
+    /// The run aborts because messages pile up on a link without bound.
     FloodsALink,
-    /// Heal a core that does not recover in time.
+    /// The healed quorum misses a liveness deadline in the recovery phase.
     DoesNotRecover,
 }
 
-/// Where a run did it.
+/// The point in a run at which the target failure occurs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Found {
-    /// The number of the event.
+    /// Index of the event.
     pub event: u64,
-    /// When that was.
+    /// Time of the event.
     pub time: Time,
-    /// What was seen.
+    /// Human-readable description of the failure.
     pub detail: String,
-    /// What a healed core did not get in time, where that is what went wrong.
+    /// The liveness requirement that was missed, if this is a liveness failure.
     pub missed: Option<Demand>,
 }
 
 impl Target {
-    /// The first thing that goes wrong in a scenario, under this seed; `None`
-    /// when nothing does.
+    /// Runs `scenario` with `seed` and returns its first failure, if any.
     pub fn first_in(scenario: &Arc<Scenario>, seed: u64) -> Option<Target> {
         let mut world = World::new(Arc::clone(scenario), seed);
         world.leave_packets_out();
@@ -58,7 +57,7 @@ impl Target {
         not_recovered(scenario, seed).map(|_| Target::DoesNotRecover)
     }
 
-    /// What went wrong in a run of a swarm; `None` when nothing did.
+    /// Returns the failure of a fuzzing run, if any.
     pub fn reached_in(outcome: &Outcome) -> Option<Target> {
         let violated = outcome.violations.first();
         let stopped = outcome.finding.as_ref();
@@ -69,7 +68,7 @@ impl Target {
             .or(late.map(|_| Target::DoesNotRecover))
     }
 
-    /// The one of this name.
+    /// Looks up a target by its [`name`](Self::name).
     pub fn named(name: &str) -> Option<Target> {
         let others = [
             Target::StandsStill,
@@ -80,7 +79,7 @@ impl Target {
         all.into_iter().find(|target| target.name() == name)
     }
 
-    /// What it is called.
+    /// Returns the display name.
     pub fn name(self) -> &'static str {
         match self {
             Target::Violates(property) => property.name(),
@@ -97,8 +96,10 @@ impl Target {
         }
     }
 
-    /// Where a scenario does it, with its own seed, up to its end and within so
-    /// many events.
+    /// Runs `scenario` with its own seed and returns where this failure occurs, if it does.
+    ///
+    /// Stops at the scenario's end or after `max_events`. Neither limit applies to liveness
+    /// failures.
     pub(super) fn find_in(self, scenario: &Arc<Scenario>, most_events: u64) -> Option<Found> {
         if self == Target::DoesNotRecover {
             return not_recovered(scenario, scenario.seed);
@@ -117,7 +118,7 @@ impl Target {
         }
     }
 
-    /// What else is violated in a scenario, up to its end.
+    /// Runs `scenario` to its end and returns the other properties that it violates.
     pub(super) fn others_in(self, scenario: &Arc<Scenario>) -> Vec<Property> {
         let mut world = World::new(Arc::clone(scenario), scenario.seed);
         world.leave_packets_out();
@@ -155,7 +156,8 @@ impl Target {
     }
 }
 
-/// Whether a scenario heals a core, and that does not recover in time.
+/// Returns the liveness failure of `scenario`, if it has a recovery phase and does not recover in
+/// time.
 fn not_recovered(scenario: &Arc<Scenario>, seed: u64) -> Option<Found> {
     let heals = |step: &Step| step.order.action() == Some(&Action::Settle);
     if !scenario.steps.iter().any(heals) {

@@ -1,4 +1,4 @@
-//! An earlier end, and times that a reader can remember.
+//! Shrinking passes that end the run earlier, round step times and sort the steps.
 
 use raftworks_core::Time;
 
@@ -6,11 +6,11 @@ use super::passes::Next;
 use super::target::Found;
 use crate::scenario::{Scenario, Step, When};
 
-/// What times are rounded to, the coarsest first.
+/// Rounding granularities in microseconds, coarsest first.
 const GRIDS_US: [u64; 5] = [1_000_000, 100_000, 10_000, 1_000, 100];
 
-/// Nothing after the moment at which it happens, and the end just there, which may be later
-/// than it was where a core was healed.
+/// Proposes ending the scenario at the failure and dropping the trailing steps after it. For a
+/// liveness failure, this can move the end later.
 pub(super) fn cut(best: &Scenario, found: &Found, number: usize) -> Next {
     let end = found.time;
     match number {
@@ -26,12 +26,12 @@ pub(super) fn cut(best: &Scenario, found: &Found, number: usize) -> Next {
     }
 }
 
-/// All times rounder at once, then each by itself.
+/// Proposes rounding all times at once, then the times of each step separately.
 pub(super) fn rounder(best: &Scenario, _: &Found, number: usize) -> Next {
     if let Some(&grid_us) = GRIDS_US.get(number) {
         return Next::change(best, |scenario| {
             let rounded = scenario.steps.iter_mut().map(|step| round(step, grid_us));
-            // Every step is rounded, whatever became of those before it.
+            // Use `count`, not `any`, which would stop rounding at the first change.
             let rounded = rounded.filter(|rounded| *rounded).count() > 0;
             give_room(scenario, rounded);
         });
@@ -47,15 +47,15 @@ pub(super) fn rounder(best: &Scenario, _: &Found, number: usize) -> Next {
     })
 }
 
-/// What was rounded up may happen later; the end is cut again when it does.
+/// Extends the run, because rounding up can delay the failure. The next round truncates it again.
 fn give_room(scenario: &mut Scenario, rounded: bool) {
     if rounded {
         scenario.until = scenario.until.after_us(GRIDS_US[0]);
     }
 }
 
-/// Rounds to the nearest multiple, and says whether that changed anything. What
-/// is as round as that stays, so that each step only ever becomes rounder.
+/// Rounds the step's time and delay to the nearest multiple of `grid_us`, and returns whether
+/// either changed. Exact multiples are unchanged, so times only ever get rounder.
 fn round(step: &mut Step, grid_us: u64) -> bool {
     let nearest = |us: u64| us.saturating_add(grid_us / 2) / grid_us * grid_us;
     let mut changed = false;
@@ -72,7 +72,7 @@ fn round(step: &mut Step, grid_us: u64) -> bool {
     changed
 }
 
-/// Steps in the order of their times, where none hangs on the one before it.
+/// Proposes sorting the steps by time, if all have fixed times and none uses `then`.
 pub(super) fn in_order(best: &Scenario, _: &Found, number: usize) -> Next {
     let timed = |step: &Step| !step.then && matches!(step.when, When::At(_));
     if number > 0 || !best.steps.iter().all(timed) {

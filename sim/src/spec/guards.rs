@@ -1,4 +1,5 @@
-//! The guards: for each part of a server's state, what may change it.
+//! Guards of the specification: the conditions under which each part of a server's state may
+//! change.
 
 use raftworks_core::{Body, Configuration, Entry, Index, Members, Message, Role, ServerId, Term};
 
@@ -18,7 +19,7 @@ fn message_of(event: &Event) -> Option<&Message<Command>> {
     }
 }
 
-/// The votes that a server has heard of in its term.
+/// Returns the votes that the server has received in its current term, including any in this event.
 pub(super) fn votes(old: &Node, new: &Node, event: &Event) -> Vec<ServerId> {
     let mut votes = if new.term() == old.term() && new.incarnation == old.incarnation {
         old.votes.clone()
@@ -34,13 +35,13 @@ pub(super) fn votes(old: &Node, new: &Node, event: &Event) -> Vec<ServerId> {
     votes
 }
 
-/// What changed that nothing in the event allows.
+/// Returns the first state change that the event does not justify, if any.
 pub(super) fn judge(old: &Node, new: &Node, host: &Host, event: &Event) -> Option<Changed> {
     if (old.up, old.incarnation) != (new.up, new.incarnation) || !new.up {
         return (!restarted(new, host)).then_some(Changed::Restart);
     }
     let message = message_of(event);
-    // `UpdateTerm`, unless the message was ignored since a leader is alive.
+    // `UpdateTerm`, unless the server ignored the message because it has a live leader.
     let raised = message.map(|message| message.term);
     let raised = raised.filter(|&term| term > old.term() && new.term() >= term);
     let term = raised.unwrap_or(old.term());
@@ -63,7 +64,7 @@ pub(super) fn judge(old: &Node, new: &Node, host: &Host, event: &Event) -> Optio
     broken.map(|(changed, _)| changed)
 }
 
-/// `Restart`: what is not on the disk is gone.
+/// `Restart`: only persisted state survives.
 fn restarted(new: &Node, host: &Host) -> bool {
     let disk = host.disk();
     let covered = disk.snapshot().map_or(Index::ZERO, |s| s.last.index);
@@ -74,7 +75,7 @@ fn restarted(new: &Node, host: &Host) -> bool {
         && new.log.len() as u64 >= covered.0
 }
 
-/// By its clock, or because somebody let it.
+/// Returns whether a timer fired, or an action may have forced a timeout.
 fn its_time_ran_out(event: &Event) -> bool {
     match &event.kind {
         EventKind::DeadlinePassed { .. } => true,
@@ -83,8 +84,8 @@ fn its_time_ran_out(event: &Event) -> bool {
     }
 }
 
-/// `Timeout`: a server that is no leader begins an election, votes for itself, and
-/// has a reason to do it now.
+/// `Timeout`: a non-leader starts an election and votes for itself, triggered by a timer,
+/// `TimeoutNow` or a pre-vote.
 fn may_time_out(old: &Node, new: &Node, host: &Host, event: &Event) -> bool {
     let was_told = message_of(event).is_some_and(|message| {
         matches!(
@@ -100,8 +101,8 @@ fn may_time_out(old: &Node, new: &Node, host: &Host, event: &Event) -> bool {
         && matches!(new.role, Role::Candidate | Role::Leader)
 }
 
-/// `HandleRequestVoteRequest`: the vote of a term goes to one candidate that asks and
-/// whose log is as up to date.
+/// `HandleRequestVoteRequest`: a server votes once per term, for a requesting candidate whose log
+/// is at least as up to date.
 fn vote(old: &Node, new: &Node, timed_out: bool, message: Option<&Message<Command>>) -> bool {
     let before = old
         .hard_state
@@ -142,7 +143,7 @@ fn role(old: &Node, new: &Node, timed_out: bool, host: &Host, event: &Event) -> 
         Role::Candidate => timed_out,
         Role::PreCandidate => same_term && its_time_ran_out(event),
         Role::Follower if !same_term || from_leader => true,
-        // A leader without a quorum, or without a part in what is committed.
+        // A leader may step down when it has lost its quorum or is no longer a voter.
         Role::Follower if old.role == Role::Leader => {
             let deadline = matches!(event.kind, EventKind::DeadlinePassed { .. });
             deadline || !host.node().configuration().is_voter(host.id())
@@ -151,7 +152,7 @@ fn role(old: &Node, new: &Node, timed_out: bool, host: &Host, event: &Event) -> 
     }
 }
 
-/// `BecomeLeader`: a candidate with the votes of a quorum, its own on its disk.
+/// `BecomeLeader`: a candidate has votes from a quorum. Its own vote counts only once persisted.
 fn become_leader(old: &Node, new: &Node, timed_out: bool, host: &Host) -> bool {
     let me = host.id();
     let own = host.disk().hard_state() == new.hard_state;
@@ -176,7 +177,8 @@ fn decides(configuration: &Configuration, has: &impl Fn(ServerId) -> bool, elect
     configuration.members().is_some() && sets.all(quorum)
 }
 
-/// `ClientRequest`, `HandleAppendEntriesRequest`, and snapshots.
+/// Returns whether `ClientRequest`, `HandleAppendEntriesRequest` or a snapshot justifies the new
+/// log.
 fn log(old: &Node, new: &Node, message: Option<&Message<Command>>) -> bool {
     let current = message.filter(|message| message.term == new.term());
     match current.map(|message| &message.body) {
@@ -202,14 +204,14 @@ fn log(old: &Node, new: &Node, message: Option<&Message<Command>>) -> bool {
             grown.is_some_and(|own| own.iter().all(|&term| term == new.term()))
                 && new.log.starts_with(&old.log)
         }
-        // It led until a moment ago, and appended what ended its part in it.
+        // A leader may append entries and step down in the same event.
         _ if old.role == Role::Leader && old.term() == new.term() => new.log.starts_with(&old.log),
         _ => new.log == old.log,
     }
 }
 
-/// Figure 2: entries that are there stay; from the first conflict on, they are
-/// replaced.
+/// Returns the log after appending `entries` as in Figure 2: matching entries stay, and the log is
+/// replaced from the first conflict onwards.
 fn stored(old: &Node, entries: &[Entry<Command>]) -> Vec<Term> {
     let mut stored = old.log.clone();
     for entry in entries.iter().filter(|entry| entry.index > old.base) {
@@ -222,7 +224,8 @@ fn stored(old: &Node, entries: &[Entry<Command>]) -> Vec<Term> {
     stored
 }
 
-/// `AdvanceCommitIndex` of a leader, what a leader says, or a snapshot.
+/// Returns whether `AdvanceCommitIndex`, a message from the leader or a snapshot justifies the new
+/// commit index.
 fn commit(old: &Node, new: &Node, host: &Host, message: Option<&Message<Command>>) -> bool {
     if new.commit == old.commit {
         return true;
@@ -245,7 +248,8 @@ fn commit(old: &Node, new: &Node, host: &Host, message: Option<&Message<Command>
     grows && reason
 }
 
-/// A quorum has it, and it is of the leader's own term (§5.4.2).
+/// Returns whether the leader's new commit index is an entry of its own term that a quorum has
+/// stored (§5.4.2).
 fn counted(new: &Node, host: &Host) -> bool {
     let server = host.node();
     let has = |id: ServerId| {
@@ -254,7 +258,7 @@ fn counted(new: &Node, host: &Host) -> bool {
         own || follower.is_some_and(|follower| follower.match_index >= new.commit)
     };
     let configuration = server.configuration();
-    // It may have been the joint one that was left by this.
+    // The commit may have used a joint configuration that the leader left in this same event.
     let joint = configuration
         .members()
         .is_some_and(|_| server.configuration_index() > new.commit && !configuration.is_joint());

@@ -1,4 +1,7 @@
-//! The state machine as bytes: what a snapshot holds, its sessions included.
+//! Binary serialization of the key-value store, used as snapshot data.
+//!
+//! An image consists of the session count, the sessions, and then key-value pairs up to the end.
+//! Integers are little-endian, and strings have a one-byte length prefix.
 
 use std::sync::Arc;
 
@@ -7,7 +10,7 @@ use crate::client::ClientId;
 use crate::command::Outcome;
 
 impl Store {
-    /// The state machine as bytes: what a snapshot holds, its sessions included.
+    /// Serializes the store, including its sessions if `with_sessions` is set.
     pub(crate) fn image(&self, with_sessions: bool) -> Vec<u8> {
         let mut image = Vec::new();
         let all = if with_sessions {
@@ -32,7 +35,7 @@ impl Store {
         image
     }
 
-    /// The state machine that these bytes are, or `None` if they are none.
+    /// Deserializes a store. Returns `None` if `image` is malformed.
     pub(crate) fn from_image(image: &[u8]) -> Option<Store> {
         let mut store = Store::default();
         let mut rest = image;
@@ -67,7 +70,8 @@ fn push_text(image: &mut Vec<u8>, text: &str) {
     image.extend_from_slice(text.as_bytes());
 }
 
-/// The kind of the outcome, and whether a value follows.
+/// Appends a tag byte, then the value if there is one. The tag's lowest bit marks the presence of a
+/// value, and the other bits hold the variant.
 fn push_outcome(image: &mut Vec<u8>, outcome: &Outcome) {
     let (kind, value) = match outcome {
         Outcome::Done => (0, &None),

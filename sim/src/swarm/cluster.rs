@@ -1,5 +1,5 @@
-//! What a swarm's cluster is: its size, its network and disks, its clients, and
-//! the options of Raft.
+//! Generates the cluster settings of a fuzzed scenario: size, network, disks, clients and Raft
+//! options.
 
 use raftworks_core::{Backoff, ServerId};
 
@@ -13,7 +13,7 @@ use crate::scenario::InitialLink;
 use crate::settings::{ClusterSettings, MemberSettings, Options, Own, Setting, Span};
 use crate::workload::{ClientSettings, Spread};
 
-/// Sizes as they are drawn: those of real clusters most often.
+/// Cluster sizes to sample from, weighted toward those common in practice.
 const SIZES: [u64; 12] = [1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7];
 
 pub(super) fn draw(dice: Dice, profile: &Profile) -> ClusterSettings {
@@ -22,7 +22,7 @@ pub(super) fn draw(dice: Dice, profile: &Profile) -> ClusterSettings {
     let latest_us = dice.one(For::Latency, 0, &[3_000, 10_000, 40_000, 150_000, 400_000]);
     let slowest_us = dice.one(For::Disk, 0, &[0, 2_000, 2_000, 20_000, 100_000]);
     let options = options(dice);
-    // A leader that tried to hand leadership on has no lease any more.
+    // A leader gives up its lease once it attempts a leadership transfer.
     let leases = options.lease_drift_ppm.is_some() && !faults::transfers(dice);
     ClusterSettings {
         servers,
@@ -49,8 +49,7 @@ pub(super) fn draw(dice: Dice, profile: &Profile) -> ClusterSettings {
     }
 }
 
-/// In some swarms, state machines take their time, leaders watch their disks, and one server
-/// has settings of its own.
+/// For some seeds, adds slow state machines, leader disk checks and overrides for one server.
 pub(super) fn make_uneven(dice: Dice, cluster: &mut ClusterSettings) {
     if !dice.percent(For::Uneven, 0, 15) {
         return;
@@ -62,7 +61,7 @@ pub(super) fn make_uneven(dice: Dice, cluster: &mut ClusterSettings) {
         Setting::Load(dice.between(For::Uneven, 3, 1_000, 1_000_000)),
         Setting::Own(one, Own::ElectionTimeout(Span::between(150_000, 900_000))),
         Setting::Own(one, Own::PreVote(!cluster.options.pre_vote)),
-        // The others must be a majority without it.
+        // Disable campaigning only if the other servers form a majority without this one.
         Setting::Own(
             one,
             Own::Campaign(cluster.servers < 3 || cluster.members.is_some()),
@@ -75,7 +74,8 @@ pub(super) fn make_uneven(dice: Dice, cluster: &mut ClusterSettings) {
     }
 }
 
-/// What is unusual about all links, in some swarms.
+/// For some seeds, adds corruption, jitter, stragglers, or bandwidth or capacity limits to all
+/// links.
 pub(super) fn links(dice: Dice) -> Vec<InitialLink> {
     let is = |count| dice.percent(For::Links, count, 20);
     let share = |count| dice.one(For::Links, count, &[5_000, 50_000, 200_000]);
@@ -97,15 +97,15 @@ pub(super) fn links(dice: Dice) -> Vec<InitialLink> {
 }
 
 fn clients(dice: Dice, leases: bool) -> Vec<ClientSettings> {
-    // Without leases, a read that wants one is refused.
+    // Lease reads are refused if leases are disabled.
     let modes: &[ReadMode] = if leases {
         &[ReadMode::Lease, ReadMode::Lease, ReadMode::Index]
     } else {
         &[ReadMode::Index, ReadMode::Index, ReadMode::Log]
     };
     let count = dice.between(For::Clients, 0, 1, 3);
-    // Whoever does not wait for answers could ask for more than a cluster can do,
-    // and each retry makes it worse: that is an overload, and no fault.
+    // Throttle open-loop clients. They could otherwise exceed the cluster's capacity and amplify
+    // the load with retries, which is an overload and not a bug.
     let open = dice.percent(For::Wishes, 5, 25);
     let (shortest_us, least_us) = if open { (100_000, 1_000_000) } else { (0, 0) };
     let pause_us = dice.one(For::ClientPause, 0, &[5_000, 20_000, 60_000, 200_000]);
@@ -132,7 +132,8 @@ fn clients(dice: Dice, leases: bool) -> Vec<ClientSettings> {
     vec![client; count as usize]
 }
 
-/// Some servers may begin outside the cluster, or as learners.
+/// For some seeds, returns an initial configuration in which some servers are learners or not
+/// members.
 fn members(dice: Dice, profile: &Profile, servers: u64) -> Option<MemberSettings> {
     if !profile.membership || servers < 2 || !dice.percent(For::Members, 0, 25) {
         return None;

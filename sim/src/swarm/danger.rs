@@ -1,9 +1,13 @@
-//! Clusters in which reads, leases and promises are in danger.
+//! Targeted fault schedules for stale leaders, which stress reads, leases and the followers'
+//! promises not to vote.
 //!
-//! A leader that was replaced mostly knows so before anybody asks it. Here it does not:
-//! everything is quick, one client goes on reading from whoever answered it last, and in
-//! each scene somebody else is elected while the leader hears of it late. Each scene is
-//! what one kind of mistake needs to do harm; what happens when is drawn.
+//! Under random faults, a deposed leader usually learns of the new term before a client reaches it.
+//! These scenarios widen that window. The network and disks are fast, one client keeps reading from
+//! the server that last responded, and messages to the old leader are delayed while another server
+//! is elected.
+//!
+//! A run is a series of short *scenes*. Each sets up the conditions that expose one kind of bug,
+//! with randomized servers and timing.
 
 use raftworks_core::ServerId;
 
@@ -17,27 +21,27 @@ use crate::link::{LinkChange, LinkSettings};
 use crate::settings::{ClusterSettings, Limit, MemberSettings, Span};
 use crate::workload::ClientSettings;
 
-/// How long scenes follow each other, at most.
+/// Maximum total duration of the scenes.
 const CHAOS_US: u64 = 3_000_000;
-/// From one scene to the next.
+/// Duration of one scene.
 const SCENE_US: u64 = 500_000;
-/// All is healed so long before the next scene.
+/// Time between the repair of all faults and the start of the next scene.
 const PEACE_US: u64 = 10_000;
-/// So many draws are kept for each scene.
+/// Number of RNG counter values reserved for each scene.
 const DRAWS: u64 = 1_000;
 
-/// Whether a seed draws such a cluster. It takes a majority besides the leader, and in a
-/// large cluster the same takes longer.
+/// Returns whether this seed generates a stale-leader scenario. That needs a majority without the
+/// leader, and clusters larger than five would only run slower.
 pub(super) fn is_drawn(dice: Dice, cluster: &ClusterSettings) -> bool {
     (3..=5).contains(&cluster.servers) && dice.percent(For::Danger, 0, 20)
 }
 
-/// How long its scenes last.
+/// Returns the duration of the fault injection phase, in microseconds.
 pub(super) fn lasts_us(profile: &Profile) -> u64 {
     profile.chaos_us.min(CHAOS_US)
 }
 
-/// Numbers that are drawn one after the other.
+/// A sequential RNG, built from the keyed RNG and a counter.
 struct Draws {
     dice: Dice,
     count: u64,
@@ -58,7 +62,8 @@ impl Draws {
     }
 }
 
-/// Makes a cluster quick, and gives it short leases, small limits and curious clients.
+/// Configures a fast network and disks, short leases, small limits and a client that reads
+/// constantly.
 pub(super) fn cluster(dice: Dice, profile: &Profile, cluster: &mut ClusterSettings) {
     let mut draws = Draws { dice, count: 0 };
     let latest_us = draws.one(&[1_500, 3_000, 6_000]);
@@ -85,7 +90,8 @@ pub(super) fn cluster(dice: Dice, profile: &Profile, cluster: &mut ClusterSettin
             (Limit::Snapshots, 1),
         ];
     }
-    // Whoever hears from the leader through parts only is promised less by each of many.
+    // Send one chunk at a time, so that a follower hears from the leader only through a long series
+    // of snapshot chunks.
     if options.chunk_bytes == 1 {
         options.limits.push((Limit::SnapshotParts, 1));
     }
@@ -96,7 +102,8 @@ pub(super) fn cluster(dice: Dice, profile: &Profile, cluster: &mut ClusterSettin
     cluster.clients = clients(drift_ppm.is_some(), pause_us);
 }
 
-/// Fewer members than servers, so that others can replace them; sometimes with a witness.
+/// Returns an initial configuration, which may leave out some servers as replacements and may
+/// include a witness.
 fn members(draws: &mut Draws, servers: u64) -> MemberSettings {
     let witness = draws.percent(15);
     let voters = if witness {
@@ -111,9 +118,10 @@ fn members(draws: &mut Draws, servers: u64) -> MemberSettings {
     }
 }
 
-/// Two write, and soon ask somebody else; where they seldom do, a server that missed the
-/// leader for a while can still be elected. One reads, and asks the same server as long
-/// as that answers.
+/// Returns two writers and one reader.
+///
+/// The writers time out quickly and try another server. If they write rarely, a server that was
+/// briefly cut off stays electable. The reader sticks to one server for as long as it responds.
 fn clients(leases: bool, pause_us: u64) -> Vec<ClientSettings> {
     let writer = ClientSettings {
         pause: Span::between(pause_us / 10, pause_us),
@@ -136,7 +144,8 @@ fn clients(leases: bool, pause_us: u64) -> Vec<ClientSettings> {
     vec![writer, writer, reader]
 }
 
-/// Everything that happens, with its times. The last scene is left to the healing.
+/// Returns all actions with their times. The last scene's faults are left for the recovery phase to
+/// repair.
 pub(super) fn steps(
     dice: Dice,
     profile: &Profile,
@@ -167,12 +176,12 @@ pub(super) fn steps(
     steps
 }
 
-/// Clocks as far apart as leases allow.
+/// Returns actions that skew the clock rates as far as the lease's drift bound allows.
 fn clocks(dice: Dice, cluster: &ClusterSettings) -> Vec<(u64, Action)> {
     let Some(drift_ppm) = cluster.options.lease_drift_ppm else {
         return Vec::new();
     };
-    // (1000 + x) / (1000 - x) is 1 + drift.
+    // Solves (1000 + x) / (1000 - x) = 1 + drift for x.
     let off = drift_ppm / (2_000 + drift_ppm / 1_000);
     let mut draws = Draws {
         dice,
@@ -187,7 +196,7 @@ fn clocks(dice: Dice, cluster: &ClusterSettings) -> Vec<(u64, Action)> {
     ids.map(clock).collect()
 }
 
-/// A few hundred milliseconds in which one kind of mistake can do harm.
+/// Builder for a few hundred milliseconds of faults that target one kind of bug.
 struct Scene {
     draws: Draws,
     servers: u64,
@@ -213,7 +222,8 @@ impl Scene {
             Scene::crash,
             Scene::two_sides,
         ];
-        // Most do harm in one of the two; the others are tried now and then.
+        // Most scenes are effective only with leases or only without. Usually pick from the
+        // matching list.
         let scene = if leases == self.draws.percent(80) {
             self.draws.one(&with_leases)
         } else {
@@ -223,7 +233,7 @@ impl Scene {
         scene(self);
     }
 
-    /// So long after the scene began.
+    /// Schedules `action` at `us` microseconds into the scene, unless that is too close to its end.
     fn at(&mut self, us: u64, action: Action) {
         if us < SCENE_US - PEACE_US {
             self.steps.push((self.begins_us + us, action));
@@ -234,7 +244,7 @@ impl Scene {
         Selector::Server(ServerId(self.draws.number(1, self.servers)))
     }
 
-    /// Three servers, each another one.
+    /// Picks three distinct servers.
     fn three(&mut self) -> [Selector; 3] {
         let mut ids: Vec<u64> = (1..=self.servers).collect();
         [(); 3].map(|()| {
@@ -243,7 +253,7 @@ impl Scene {
         })
     }
 
-    /// From now on, what others say reaches the leader late, and of each at another time.
+    /// Clogs every link to the leader at `us`, each for a random duration of at least `min_us`.
     fn leader_hears_late(&mut self, us: u64, least_us: u64) {
         for id in 1..=self.servers {
             let from = Selector::Server(ServerId(id));
@@ -253,7 +263,8 @@ impl Scene {
         }
     }
 
-    /// The reader writes there, soon after this server may have been elected.
+    /// Schedules a user write to `to` shortly after `us`, by when that server may have been
+    /// elected.
     fn write(&mut self, us: u64, to: &Selector) {
         let us = us + self.draws.number(6_000, 25_000);
         let write = Action::Write {
@@ -269,7 +280,7 @@ impl Scene {
         self.write(us, who);
     }
 
-    /// It starts an election, and the leader hears of that late.
+    /// Makes `who` start an election while messages to the current leader are delayed.
     fn campaign_unheard(&mut self, us: u64, who: &Selector) {
         let before_us = self.draws.number(0, 10_000);
         self.leader_hears_late(us - before_us, 20_000);
@@ -286,7 +297,7 @@ impl Scene {
         self.at(us, Action::Cut { from, to });
     }
 
-    /// Two servers are elected in turn.
+    /// Two servers start elections in turn.
     fn contest(&mut self) {
         if self.draws.percent(70) {
             let late_us = self.draws.number(0, 60_000);
@@ -301,7 +312,7 @@ impl Scene {
         }
     }
 
-    /// Nobody hears the leader, and somebody else is elected as soon as that is allowed.
+    /// The leader is cut off, and another server campaigns around the time that the lease expires.
     fn silence(&mut self) {
         self.leader_hears_late(0, 140_000);
         self.cut_from_leader(1, Selector::All);
@@ -311,7 +322,7 @@ impl Scene {
         }
     }
 
-    /// An order to take over arrives when the leader has given that up.
+    /// A `TimeoutNow` arrives after the leader has abandoned the transfer.
     fn late_order(&mut self) {
         let to = self.somebody();
         let clogged_us = self.draws.one(&[0, 1_000, 3_000, 6_000]);
@@ -323,7 +334,7 @@ impl Scene {
         self.write(arrives_us, &to);
     }
 
-    /// An order to take over arrives when the leader leads for the second time.
+    /// A `TimeoutNow` from an earlier term arrives after its sender has become leader again.
     fn old_order(&mut self) {
         let [leader, late, other] = self.three();
         let takes_us = self.draws.number(100_000, 250_000);
@@ -337,8 +348,8 @@ impl Scene {
         self.write(50_000 + takes_us, &late);
     }
 
-    /// A follower learns of a higher term by the answer to an old question, and forgets
-    /// its leader.
+    /// A follower learns of a higher term from the delayed reply to an old request, and forgets its
+    /// leader.
     fn late_answer(&mut self) {
         let [former, leader, next] = self.three();
         let (from, to) = (leader.clone(), next.clone());
@@ -355,8 +366,8 @@ impl Scene {
         self.campaign(again_us, &next);
     }
 
-    /// One server does not hear the leader, and another one is asked to start an election
-    /// although it does.
+    /// One follower is cut off from the leader, and another is told to campaign although it still
+    /// hears from the leader.
     fn broken_promise(&mut self) {
         let [deaf, next, _] = self.three();
         self.cut_from_leader(0, deaf);
@@ -364,7 +375,8 @@ impl Scene {
         self.campaign_unheard(us, &next);
     }
 
-    /// A follower that was away gets a snapshot while others miss the leader.
+    /// A lagging follower receives a snapshot while the other followers are cut off from the
+    /// leader.
     fn promise_by_parts(&mut self) {
         let [late, next, other] = self.three();
         let back_us = self.draws.number(40_000, 100_000);
@@ -379,7 +391,8 @@ impl Scene {
         self.campaign_unheard(us, &next);
     }
 
-    /// A follower restarts while others miss the leader.
+    /// A follower restarts, possibly forgetting its promise, while the other followers are cut off
+    /// from the leader.
     fn promise_before_a_restart(&mut self) {
         let [restarts, next, other] = self.three();
         let us = self.draws.number(160_000, 250_000);
@@ -391,8 +404,8 @@ impl Scene {
         self.campaign_unheard(us, &next);
     }
 
-    /// A follower restarts, asks the leader for a read, and gets the answer to one that it
-    /// asked for before.
+    /// A follower restarts, sends a ReadIndex request, and receives the reply to one from before
+    /// the restart.
     fn late_reply(&mut self) {
         let follower = self.somebody();
         let takes_us = self.draws.number(60_000, 200_000);
@@ -416,7 +429,7 @@ impl Scene {
         self.at(again_us, read);
     }
 
-    /// The leader crashes, and not everybody has heard what it said last.
+    /// The leader crashes after its last messages failed to reach one follower.
     fn crash(&mut self) {
         let deaf = self.somebody();
         let us = self.draws.number(1, 20_000);
@@ -426,7 +439,8 @@ impl Scene {
         self.at(back_us, Action::Restart(Selector::Down));
     }
 
-    /// The leader is alone with the new members, and the others know nothing of them.
+    /// The leader is partitioned together with the new members, before the other servers learn of
+    /// the membership change.
     fn two_sides(&mut self) {
         let mut voters: Vec<ServerId> = (1..=self.servers).map(ServerId).collect();
         voters.retain(|_| self.draws.percent(50));
@@ -459,7 +473,8 @@ fn unclog(from: &Selector, to: &Selector) -> Action {
     Action::Fault(Fault::Unclog { from, to })
 }
 
-/// From now on, this share of messages takes so long, and is overtaken by the others.
+/// Returns an action that delays `ppm` parts per million of a link's messages by `delay_us`, so
+/// that others overtake them.
 fn straggle(from: &Selector, to: &Selector, ppm: u32, takes_us: u64) -> Action {
     Action::SetLink {
         from: from.clone(),

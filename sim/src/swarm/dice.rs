@@ -1,10 +1,10 @@
-//! What a swarm draws, keyed by what it is for: a new kind of fault changes
-//! nothing about the others.
+//! Keyed RNG for the fuzzer. Each decision has its own key, so adding a fault type does not change
+//! the values drawn for other purposes.
 
 use crate::draw::{Draw, MILLION, Purpose};
 
-/// What a draw of a swarm is for. The numbers are part of every swarm seed: never
-/// reuse one.
+/// Domain separator for the fuzzer's random values. The discriminants determine what every seed
+/// generates, so never change or reuse one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u64)]
 pub(super) enum For {
@@ -41,7 +41,7 @@ pub(super) enum For {
     Uneven = 35,
 }
 
-/// The draws of one seed.
+/// The source of all random decisions for one fuzzer seed.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Dice(Draw);
 
@@ -50,18 +50,18 @@ impl Dice {
         Dice(Draw(seed))
     }
 
-    /// A number from `low` to `high`, both included.
+    /// Returns a uniformly distributed number in `low..=high`.
     pub(super) fn between(self, what: For, count: u64, low: u64, high: u64) -> u64 {
         self.0
             .between(Purpose::Swarm, [what as u64, count, 0, 0], low, high)
     }
 
-    /// One of these.
+    /// Returns a random element of `options`, which must not be empty.
     pub(super) fn one<T: Copy>(self, what: For, count: u64, of: &[T]) -> T {
         of[self.between(what, count, 0, of.len() as u64 - 1) as usize]
     }
 
-    /// Whether something is so that is so in this share of cases.
+    /// Returns `true` with a probability of `percent`%.
     pub(super) fn percent(self, what: For, count: u64, percent: u32) -> bool {
         let chance = percent * (MILLION / 100);
         self.0

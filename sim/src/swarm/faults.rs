@@ -1,5 +1,5 @@
-//! What happens to a swarm's cluster. A seed draws which kinds of faults exist,
-//! how often each of them comes, and how fast they follow each other.
+//! Generates random fault schedules. The seed determines which fault types are enabled, their
+//! relative weights, and the interval between faults.
 
 use raftworks_core::{Quorums, ServerId};
 
@@ -9,7 +9,8 @@ use crate::client::ReadMode;
 use crate::fault::{ClockFault, DiskFault, Fault, Keeps, Rhythm, Shape};
 use crate::settings::{ClusterSettings, MemberSettings, Setting, Span};
 
-/// A kind of fault, or of an administrator's duty.
+/// A type of fault or administrative action. The discriminants are RNG keys, so add new variants at
+/// the end.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Kind {
     Crash,
@@ -31,15 +32,15 @@ pub(super) enum Kind {
     Disk,
     Clock,
     Write,
-    /// The power of a site fails, and comes back.
+    /// A group of servers loses power and restarts.
     Power,
-    /// All servers restart, one after the other.
+    /// All servers restart, one after another.
     Wave,
-    /// Something happens to the disks of a site.
+    /// A disk fault on a group of servers.
     Disks,
-    /// Something happens to the clocks of a site.
+    /// A clock fault on a group of servers.
     Clocks,
-    /// The servers of a site are slow.
+    /// A group of servers slows down.
     Slowness,
 }
 
@@ -70,7 +71,8 @@ const KINDS: [Kind; 24] = [
     Kind::Slowness,
 ];
 
-/// All faults of so much time with their times, and what undoes them.
+/// Generates the faults for `chaos_us` microseconds, with their repairs. Returns
+/// `(time_us, action)` pairs, not sorted by time.
 pub(super) fn draw(
     dice: Dice,
     chaos_us: u64,
@@ -104,7 +106,8 @@ pub(super) fn draw(
         }
         let (action, undo) = one.draw(kind);
         steps.push((time_us, action));
-        // What lasts to the end ends with the healing, or never.
+        // A fault that outlasts this phase gets no repair of its own. The recovery phase may heal
+        // it.
         let until_us = time_us + dice.between(For::Lasts, count, lasts_us / 8, lasts_us * 2);
         if let Some(undo) = undo
             && until_us < chaos_us
@@ -115,12 +118,13 @@ pub(super) fn draw(
     steps
 }
 
-/// Whether leadership is handed on.
+/// Returns whether this seed enables leadership transfers.
 pub(super) fn transfers(dice: Dice) -> bool {
     dice.percent(For::Exists, Kind::Transfer as u64, 50)
 }
 
-/// Some kinds do not exist, and the others are not equally frequent.
+/// Returns a random weight for each fault type. About half of the types are disabled and have
+/// weight 0.
 fn weights(dice: Dice, possible: impl Fn(Kind) -> bool) -> [u64; KINDS.len()] {
     let mut weights = [0; KINDS.len()];
     for (weight, (kind, count)) in weights.iter_mut().zip(KINDS.into_iter().zip(0_u64..)) {
@@ -145,7 +149,7 @@ fn kind(dice: Dice, count: u64, weights: &[u64; KINDS.len()]) -> Option<Kind> {
     })
 }
 
-/// One fault that is being drawn.
+/// Generator for a single fault of the schedule.
 struct One<'a> {
     dice: Dice,
     count: u64,
@@ -158,7 +162,7 @@ impl One<'_> {
         match kind {
             Kind::Crash => (Action::Crash(who), Some(Action::Restart(Selector::Down))),
             Kind::Pause => (Action::Pause(who), Some(Action::Resume(Selector::All))),
-            // Under PreVote, a timeout alone hardly ever ends a term.
+            // With PreVote, a timeout alone rarely starts a new term.
             Kind::TimeOut if self.dice.percent(For::Detail, self.count, 70) => {
                 (Action::Campaign(who), None)
             }
@@ -197,7 +201,8 @@ impl One<'_> {
         }
     }
 
-    /// Faults that are more than one action, with the time from the first one on.
+    /// Generates a fault that consists of several actions, with their offsets in microseconds.
+    /// Returns `None` for a simple fault.
     fn several(&self, kind: Kind) -> Option<Vec<(u64, Action)>> {
         match kind {
             Kind::Power => Some(self.power_cut()),
@@ -209,8 +214,7 @@ impl One<'_> {
         }
     }
 
-    /// The power fails when it hurts: while an election is under way, and votes and entries
-    /// are on their way to disks.
+    /// Cuts the power during an election, while votes and entries are still being written to disk.
     fn power_cut(&self) -> Vec<(u64, Action)> {
         let (link, disk) = (self.cluster.link.latency, self.cluster.disk);
         let election_us = 2 * link.max_us + disk.max_us;
@@ -223,8 +227,8 @@ impl One<'_> {
         ]
     }
 
-    /// An operator does not wait: the next change is asked for while one is on its way, or as
-    /// soon as another server may have taken over.
+    /// Requests membership changes in quick succession, while the previous one is uncommitted or
+    /// just after a leadership transfer.
     fn hasty_changes(&self) -> Vec<(u64, Action)> {
         let gap_us = self.number(For::Moment, 1, 2 * self.cluster.link.latency.max_us.max(1));
         let change = |nth: u64| {
@@ -252,13 +256,14 @@ impl One<'_> {
         ids.flat_map(one).collect()
     }
 
-    /// What has its power, its disks and its time in common: everything, or one side.
+    /// Picks a group of servers that fail together: all of them, a majority or a minority.
     fn site(&self) -> Selector {
         let sites = [Selector::All, Selector::Majority, Selector::Minority];
         sites[self.number(For::Site, 0, 2) as usize].clone()
     }
 
-    /// A fault of the rarer kinds. None of them is outside the contract.
+    /// Generates one of the less common faults and its repair. All of them are within Raft's fault
+    /// model.
     fn rare(&self, kind: Kind, who: Selector) -> (Fault, Option<Action>) {
         let whom = self.somebody(For::Whom);
         match kind {
@@ -333,7 +338,8 @@ impl One<'_> {
         }
     }
 
-    /// Leases promise something only while clocks keep within the declared drift.
+    /// Generates a clock fault. With leases, it stays within the configured drift bound, on which
+    /// their safety depends.
     fn clock_fault(&self) -> ClockFault {
         if self.cluster.options.lease_drift_ppm.is_some() {
             return ClockFault::Rate(self.number(For::Detail, 996, 1_004) as u32);
@@ -356,14 +362,14 @@ impl One<'_> {
     }
 
     fn somebody(&self, what: For) -> Selector {
-        // Leaders are where it hurts.
+        // Favor the leader, where faults have the most effect.
         if self.dice.percent(what, self.count, 35) {
             return Selector::Leader;
         }
         Selector::Server(self.server(what))
     }
 
-    /// Two groups of any shape.
+    /// Splits the cluster into two random groups.
     fn partition(&self) -> Action {
         let bits = self.number(For::Detail, 1, 1 << 12);
         let ids = (1..=self.cluster.servers).map(ServerId);
@@ -429,7 +435,7 @@ impl One<'_> {
         }
     }
 
-    /// Any other members, by joint consensus.
+    /// Generates a change to a random set of voters, using joint consensus.
     fn replacement(&self) -> MemberChange {
         let bits = self.number(For::Whom, 1, 1 << 12);
         let ids = (1..=self.cluster.servers).map(ServerId);

@@ -1,9 +1,9 @@
-//! Futures of a moment: what goes wrong when other things happen from here on?
+//! Forks a run at the playhead and fuzzes each fork with random faults until a property fails.
 //!
-//! Each future begins with the same cluster. A seed of its own draws, as for a swarm,
-//! which kinds of trouble exist in it, how often they come, and what they are. These are
-//! actions of a reader like any other, so that what was found is an ordinary run. All of
-//! it is within the contract: with every rule of Raft kept, nothing can be found.
+//! Every fork starts from the same cluster state and has its own seed, which generates a fault
+//! schedule as in swarm testing. The faults are injected as user actions, so a failing fork can be
+//! replayed as an ordinary run. All of them are within Raft's fault model, so the search finds
+//! nothing while every rule is enabled.
 
 use std::collections::VecDeque;
 
@@ -17,30 +17,29 @@ use crate::digest::Digest;
 use crate::run::{Run, RunAction};
 use crate::world::World;
 
-/// What may happen in a future.
+/// A category of faults or requests that a fork search can inject.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Trouble {
-    /// Servers crash and restart: one, all at once, or one after the other.
+    /// Crashes and restarts of single servers, of groups, or of all servers in turn.
     Crashes,
-    /// Servers stall or are slow.
+    /// Paused or slow servers.
     Pauses,
-    /// Election timeouts run out early.
+    /// Early election timeouts.
     Timeouts,
-    /// Links are cut, clogged, or come and go; the cluster is partitioned.
+    /// Partitions and cut, clogged or flapping links.
     Links,
-    /// Disks are slow, stuck, full, failing or rotten.
+    /// Slow, stuck, full, failing or corrupt disks.
     Disks,
-    /// Clocks are wrong: within the declared drift when leaders hold leases.
+    /// Clock faults. These stay within the drift bound if leases are enabled.
     Clocks,
-    /// An administrator changes members, hands on leadership, takes snapshots, and
-    /// flips switches.
+    /// Membership changes, leadership transfers, snapshots and option changes.
     Maintenance,
-    /// A client of the reader's writes and reads.
+    /// Reads and writes by the user's client.
     Requests,
 }
 
 impl Trouble {
-    /// All kinds of it.
+    /// All categories.
     pub const ALL: [Trouble; 8] = [
         Trouble::Crashes,
         Trouble::Pauses,
@@ -68,8 +67,7 @@ impl Trouble {
     }
 }
 
-/// A search through the futures of one moment, which does as much at a time as it is
-/// told to.
+/// An incremental search for a property violation among random continuations of a run.
 #[derive(Clone, Debug)]
 pub struct Futures {
     start: World,
@@ -79,12 +77,12 @@ pub struct Futures {
     wanted: Option<Property>,
     future: Option<Future>,
     begun: u64,
-    /// Those that somebody else tries.
+    /// Number of initial forks that are left to other workers.
     left_out: u64,
     events: u64,
 }
 
-/// One future, as far as it has come.
+/// A fork in progress.
 #[derive(Clone, Debug)]
 struct Future {
     world: World,
@@ -92,23 +90,24 @@ struct Future {
     actions: Vec<RunAction>,
 }
 
-/// A future in which a property fails.
+/// A fork in which a property fails.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Found {
-    /// What fails in it.
+    /// The violation that was found.
     pub violation: Violation,
-    /// What happens in it besides what happens anyway.
+    /// The injected actions, in addition to the scenario's own steps.
     pub actions: Vec<RunAction>,
-    /// After how many events it begins.
+    /// Number of events before the fork point.
     pub moment: u64,
-    /// The hash of all events up to the violation.
+    /// Hash of all events up to the violation.
     pub digest: Digest,
 }
 
 impl Futures {
-    /// Begins at the playhead of a run, at this time. Each future lasts so long, in virtual
-    /// microseconds, and has some of these troubles. What is wanted is a failure of this
-    /// property, or of any.
+    /// Creates a search that forks `run` at its playhead and injects faults from time `at`.
+    ///
+    /// Each fork lasts `span_us` simulated microseconds and uses a subset of `categories`. The
+    /// search looks for a violation of `target`, or of any property if that is `None`.
     pub fn new(
         run: &Run,
         at: Time,
@@ -132,7 +131,8 @@ impl Futures {
         }
     }
 
-    /// Leaves so many futures out, so that several can search beside each other.
+    /// Skips the first `count` forks, so that parallel workers can search different ones. Call this
+    /// before the search starts.
     #[must_use]
     pub fn after(mut self, futures: u64) -> Futures {
         debug_assert!(self.begun == 0, "it has not begun");
@@ -140,17 +140,17 @@ impl Futures {
         self
     }
 
-    /// How many futures came to their end.
+    /// Returns the number of completed forks.
     pub fn tried(&self) -> u64 {
         self.begun - self.left_out - u64::from(self.future.is_some())
     }
 
-    /// How many events happened in all of them.
+    /// Returns the total number of events simulated in all forks.
     pub fn events(&self) -> u64 {
         self.events
     }
 
-    /// Goes on for so many events, or until something fails.
+    /// Continues the search for up to `events` events. Returns as soon as a fork fails.
     pub fn go_on(&mut self, events: u64) -> Option<Found> {
         let until = Time(self.at.0.saturating_add(self.span_us));
         let most = self.events.saturating_add(events);
@@ -173,7 +173,7 @@ impl Futures {
         None
     }
 
-    /// A warning is no failure.
+    /// Returns whether `violation` ends the search. Warnings count only if they are the target.
     fn is_wanted(&self, violation: &Violation) -> bool {
         let property = violation.property;
         match self.wanted {
@@ -198,7 +198,7 @@ impl Futures {
 }
 
 impl Future {
-    /// The next event, if there is one until then.
+    /// Performs the next action or event up to `until`. Returns `false` if there is none.
     fn step(&mut self, until: Time) -> bool {
         let next = self.world.next_time();
         let due = |&(time, _): &(Time, Action)| next.is_none_or(|next| time <= next);
@@ -219,8 +219,8 @@ impl Future {
 }
 
 impl Found {
-    /// The same as a run: what was found in the run that was searched, with the playhead
-    /// after the violation.
+    /// Replays this fork on a copy of `run`, which must be the run that was searched. The playhead
+    /// ends up just after the violation.
     pub fn replay(&self, run: &Run) -> Run {
         let mut run = run.fork();
         run.seek(self.moment);

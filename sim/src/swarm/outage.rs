@@ -1,27 +1,28 @@
-//! Clusters whose power fails again and again, each time in the middle of an election.
+//! Targeted fault schedule with repeated cluster-wide power outages, each in the middle of an
+//! election.
 //!
-//! Their network is much quicker than their disks: whatever a server says before it has written
-//! it is heard by all, and then forgotten.
+//! The network is much faster than the disks. If a server sends a message before persisting the
+//! state behind it, its peers receive the message and the crash then erases that state.
 
 use super::dice::{Dice, For};
 use crate::action::{Action, Selector};
 use crate::link::LinkSettings;
 use crate::settings::{ClusterSettings, Span};
 
-/// How long outages follow each other, at most.
+/// Maximum total duration of the outages.
 pub(super) const CHAOS_US: u64 = 4_000_000;
-/// From one outage to the next.
+/// Interval between outages.
 const PERIOD_US: u64 = 400_000;
-/// The longest that a disk writes.
+/// Maximum latency of a disk write.
 const WRITE_US: u64 = 40_000;
 
-/// Whether a seed draws such a cluster.
+/// Returns whether this seed generates an outage scenario.
 pub(super) fn is_drawn(dice: Dice, cluster: &ClusterSettings) -> bool {
-    // Where a leader is protected, nobody can be told to start an election.
+    // Leader stickiness would block the forced elections.
     cluster.servers >= 3 && !cluster.options.stickiness && dice.percent(For::Outage, 0, 30)
 }
 
-/// Gives the cluster its network and disks. Returns what happens, with its times.
+/// Sets the cluster's network and disk latencies, and returns the actions with their times.
 pub(super) fn draw(dice: Dice, chaos_us: u64, cluster: &mut ClusterSettings) -> Vec<(u64, Action)> {
     cluster.link = LinkSettings {
         latency: Span::between(500, 2_000),

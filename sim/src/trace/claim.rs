@@ -1,39 +1,41 @@
-//! What is claimed of a run, and what becomes of a claim.
+//! The invariants that can be checked on a trace, and the results of checking them.
 
 use std::fmt;
 
 use super::evidence::{Evidence, Missing};
 
-/// What is claimed of a run.
+/// A Raft safety invariant that can be checked from observations alone.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Claim {
-    /// At most one server ever leads a term (§5.2).
+    /// Each term has at most one leader (§5.2).
     ElectionSafety,
-    /// A majority of the voters votes for a leader (§5.2).
+    /// Every leader received votes from a majority of the voters (§5.2).
     ElectedByMajority,
-    /// A server votes for one candidate in a term, restarts included (§5.2).
+    /// A server votes for at most one candidate per term, even across restarts (§5.2).
     OneVote,
-    /// No server goes back to an older term while it runs (§5.1).
+    /// A running server's term never decreases (§5.1).
     TermsGrow,
-    /// A leader never removes entries of its log (§5.3).
+    /// A leader never removes entries from its own log (§5.3).
     LeaderAppendOnly,
-    /// Logs with an entry of the same index and term agree before it (§5.3).
+    /// If two logs contain an entry with the same index and term, they agree on all preceding
+    /// entries (§5.3).
     LogMatching,
-    /// A leader has what was committed in earlier terms (§5.4).
+    /// A leader's log contains every entry committed in earlier terms (§5.4).
     LeaderCompleteness,
-    /// A majority of the voters has what a leader commits (§5.3).
+    /// Every entry that a leader commits is stored on a majority of the voters (§5.3).
     CommittedByMajority,
-    /// No two servers call different entries of one index committed (§5.4.3).
+    /// No two servers commit different entries at the same index (§5.4.3).
     CommitsAgree,
-    /// What a server knows to be committed only grows while it runs.
+    /// A running server's commit index never decreases.
     CommitGrows,
-    /// No server calls committed what it does not have, nor applies what is not.
+    /// On every server, last applied index ≤ commit index ≤ last log index, and the last applied
+    /// index never decreases.
     IndicesInOrder,
-    /// No two servers apply different entries at one index (§5.4.3).
+    /// No two servers apply different entries at the same index (§5.4.3).
     StateMachineSafety,
 }
 
-/// All of them, in order.
+/// All invariants, in reporting order.
 pub const CLAIMS: [Claim; 12] = [
     Claim::ElectionSafety,
     Claim::ElectedByMajority,
@@ -50,7 +52,7 @@ pub const CLAIMS: [Claim; 12] = [
 ];
 
 impl Claim {
-    /// Its name, the paper's where it has one.
+    /// Returns the display name, taken from the Raft paper where it has one.
     pub fn name(self) -> &'static str {
         match self {
             Claim::ElectionSafety => "Election Safety",
@@ -68,7 +70,7 @@ impl Claim {
         }
     }
 
-    /// What a trace must say for it to be judged.
+    /// Describes the data that a trace must contain for this invariant to be checked.
     pub fn needs(self) -> &'static str {
         match self {
             Claim::ElectionSafety => "roles and terms",
@@ -91,51 +93,51 @@ impl Claim {
     }
 }
 
-/// What became of a claim.
+/// The verdict on one invariant.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// It held whenever it could be looked at.
+    /// The invariant held at every check.
     Held {
-        /// How often that was.
+        /// Number of checks.
         looks: u64,
     },
-    /// It did not hold.
+    /// The invariant was violated.
     Violated {
-        /// Where, and what was seen: the first few.
+        /// The first few violations.
         breaches: Vec<Breach>,
     },
-    /// The trace does not say enough.
+    /// The trace has too little information to check the invariant.
     NotJudged,
 }
 
-/// A moment at which a claim did not hold.
+/// A violation of an invariant in a trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Breach {
-    /// The place in the trace, as it was given with the observation.
+    /// The line number that was passed with the observation.
     pub line: u64,
-    /// What was seen.
+    /// The observed facts that show the violation.
     pub detail: Evidence,
 }
 
-/// A claim and what became of it.
+/// The result of checking one invariant against a trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Judgement {
-    /// The claim.
+    /// The invariant that was checked.
     pub claim: Claim,
-    /// What became of it.
+    /// Whether it held, was violated or could not be checked.
     pub verdict: Verdict,
-    /// Where it could neither be seen to hold nor not to.
+    /// Checks that were inconclusive, if any.
     pub untold: Option<Untold>,
 }
 
-/// Moments at which the trace does not say whether a claim holds.
+/// Summary of the checks for which the trace had too little information.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Untold {
-    /// How many there are.
+    /// Number of inconclusive checks.
     pub times: u64,
-    /// The place of the first of them.
+    /// Line number of the first one.
     pub line: u64,
-    /// What would have to be known there.
+    /// The information that was missing there.
     pub missing: Missing,
 }
 

@@ -1,8 +1,9 @@
-//! A run in the words of etcd/raft's TLA+ trace: what its servers did, one event
-//! at a time, so that the same specification can be held against it.
+//! Exports a run in the format of etcd/raft's TLA+ trace validation, so that it can be checked
+//! against the same specification.
 //!
-//! What is mapped to what, and what is left out, is in `docs/trace.md`. What an
-//! event looks like is in `etcd_event`.
+//! One simulator event can expand to several etcd events, each of which carries the server's state
+//! at that point. The exporter keeps a shadow copy of each server and updates it note by note to
+//! reconstruct these intermediate states. `docs/trace.md` lists the mapping and its omissions.
 
 use raftworks_core::{
     Body, CommitReason, Configuration, Entry, Index, Message, Note, Payload, Role, ServerId,
@@ -17,13 +18,13 @@ use crate::flight::{Address, Packet};
 use crate::host::Host;
 use crate::world::World;
 
-/// Follows a run and tells it as etcd/raft would.
+/// Converts a run, event by event, into etcd/raft trace events.
 #[derive(Clone, Debug)]
 pub struct EtcdTrace {
     servers: Vec<Model>,
 }
 
-/// A server as far as it has been told.
+/// A server's state as of the last emitted trace event.
 #[derive(Clone, Debug)]
 struct Model {
     id: ServerId,
@@ -35,21 +36,22 @@ struct Model {
     commit: Index,
     last: Index,
     stable: Index,
-    /// The configuration that it applied: etcd/raft goes by that one.
+    /// The last applied configuration, which is the one that etcd/raft uses.
     applied: Configuration,
-    /// The latest one in its log.
+    /// The latest configuration in the log.
     appended: Configuration,
 }
 
 impl EtcdTrace {
-    /// Begins a trace; what the servers start with comes first.
+    /// Starts a trace. Also returns the events that describe each server's initial state.
     pub fn new(world: &World) -> (EtcdTrace, Vec<EtcdEvent>) {
         let servers: Vec<Model> = world.hosts().iter().map(Model::of).collect();
         let first = servers.iter().flat_map(Model::started).collect();
         (EtcdTrace { servers }, first)
     }
 
-    /// What the latest event of the run was, in order.
+    /// Returns the trace events for the latest event in `world`, in order. Call this after every
+    /// event.
     pub fn observe(&mut self, world: &World) -> Vec<EtcdEvent> {
         let mut out = Vec::new();
         let Some(event) = world.last_event() else {
@@ -121,7 +123,7 @@ impl Model {
         }
     }
 
-    /// Tells what happened to one server in an event, and brings the model there.
+    /// Emits this server's trace events for `event` and updates the shadow state to match.
     fn tell(&mut self, host: &Host, event: &Event, world: &World, out: &mut Vec<EtcdEvent>) {
         let told = out.len();
         let mut sends = self.sends(event, world);
@@ -129,7 +131,7 @@ impl Model {
         for (server, note) in &event.notes {
             if *server == self.id {
                 if ends_leadership(note) && self.role == Role::Leader {
-                    // What it said as leader, it said before.
+                    // Messages that it sent as leader must appear before it steps down.
                     self.tell_sends(&mut sends, out);
                 }
                 self.tell_note(note, host, out);
@@ -137,7 +139,7 @@ impl Model {
         }
         self.tell_applied(host, event, out);
         let server = host.node();
-        // What no note says is as it is now.
+        // Pick up any state changes that no note reported.
         self.role = server.role();
         self.term = server.term();
         self.vote = server.voted_for();
@@ -151,7 +153,7 @@ impl Model {
         }
     }
 
-    /// The messages that leave this server in an event.
+    /// Returns the messages that this server sent in `event`.
     fn sends(&self, event: &Event, world: &World) -> Vec<(&'static str, EtcdMessage)> {
         let own = event.sent.iter();
         let own = own.filter(|id| id.from == Address::Server(self.id));
@@ -162,7 +164,7 @@ impl Model {
         sends.collect()
     }
 
-    /// Tells those that are said in the term that it is in now.
+    /// Emits the messages of the current term and leaves the others in `sends`.
     fn tell_sends(&self, sends: &mut Vec<(&'static str, EtcdMessage)>, out: &mut Vec<EtcdEvent>) {
         for (name, message) in std::mem::take(sends) {
             if message.term == self.term.0 {
@@ -173,7 +175,7 @@ impl Model {
         }
     }
 
-    /// What made the event: a message that arrived, or a write that finished.
+    /// Emits the input that caused `event`: a received message or a completed write.
     fn tell_cause(&mut self, host: &Host, event: &Event, out: &mut Vec<EtcdEvent>) {
         match &event.kind {
             EventKind::Delivered {
@@ -185,7 +187,7 @@ impl Model {
                 }
             }
             EventKind::Written { server, .. } if *server == self.id => {
-                // A leader's own disk acknowledges, as followers do.
+                // A leader acknowledges its own persisted entries, as a follower would.
                 let stable = host.node().stable_index();
                 if self.role == Role::Leader && stable > self.stable {
                     let message = EtcdMessage {
@@ -207,7 +209,7 @@ impl Model {
                 self.role = Role::Follower;
                 out.push(self.event("BecomeFollower"));
             }
-            // The term that is adopted tells it.
+            // The accompanying `TermAdopted` note emits `BecomeFollower`.
             Note::SteppedDown {
                 reason: StepDownReason::HigherTerm { .. },
                 ..
@@ -268,7 +270,7 @@ impl Model {
         }
     }
 
-    /// A leader's entry, just before it is in its log.
+    /// Returns the event for a leader's proposal of `entry`, with the state from before the append.
     fn proposed(&self, entry: &Entry<Command>) -> EtcdEvent {
         if let Payload::Configuration(configuration) = &entry.payload {
             let changes = changes_between(&self.appended, configuration);
@@ -282,7 +284,8 @@ impl Model {
         self.event("Replicate")
     }
 
-    /// Configurations count for etcd/raft when they are applied.
+    /// Emits the applied configuration changes. In etcd/raft, a configuration takes effect when it
+    /// is applied.
     fn tell_applied(&mut self, host: &Host, event: &Event, out: &mut Vec<EtcdEvent>) {
         for effect in &event.effects {
             match effect {
@@ -315,7 +318,7 @@ fn ends_leadership(note: &Note) -> bool {
     matches!(note, Note::TermAdopted { .. } | Note::SteppedDown { .. })
 }
 
-/// The event of a message that leaves.
+/// Returns the event name and payload for sending `message`.
 fn sent(message: &Message<Command>) -> Option<(&'static str, EtcdMessage)> {
     let shown = shown(message)?;
     let name = match &message.body {
@@ -328,7 +331,7 @@ fn sent(message: &Message<Command>) -> Option<(&'static str, EtcdMessage)> {
     Some((name, shown))
 }
 
-/// The event of a message that arrives.
+/// Returns the event name and payload for receiving `message`.
 fn received(message: &Message<Command>) -> Option<(&'static str, EtcdMessage)> {
     let shown = shown(message)?;
     let name = match &message.body {
@@ -341,7 +344,7 @@ fn received(message: &Message<Command>) -> Option<(&'static str, EtcdMessage)> {
     Some((name, shown))
 }
 
-/// A message as etcd/raft has it; nothing for those that its model lacks.
+/// Converts `message` to its etcd/raft form. Returns `None` if the specification has no equivalent.
 fn shown(message: &Message<Command>) -> Option<EtcdMessage> {
     let of = |kind| EtcdMessage::new(kind, message.term, message.from, message.to);
     Some(match &message.body {
@@ -377,7 +380,7 @@ fn shown(message: &Message<Command>) -> Option<EtcdMessage> {
             reject_hint: hint.index.0,
             ..of("MsgAppResp")
         },
-        // A snapshot goes in one message there: its last part stands for it.
+        // etcd/raft sends a snapshot as one message, so only the last chunk is reported.
         Body::InstallSnapshot {
             snapshot,
             done: true,

@@ -1,4 +1,4 @@
-//! One event of etcd/raft's TLA+ trace, with its names.
+//! Event types of etcd/raft's TLA+ trace format. The field names match etcd's JSON.
 
 use std::sync::Arc;
 
@@ -8,72 +8,74 @@ use serde::Serialize;
 
 use super::observation::Voters;
 
-/// One event.
+/// One event in an etcd/raft trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "report", derive(Serialize))]
 pub struct EtcdEvent {
-    /// What happened.
+    /// Event name, such as `BecomeLeader`.
     pub name: &'static str,
-    /// To which server.
+    /// ID of the server at which the event occurred.
     pub nid: String,
-    /// What that server keeps on its disk.
+    /// The server's `HardState`.
     pub state: EtcdState,
-    /// What it takes itself for.
+    /// The server's role, such as `StateFollower`.
     pub role: &'static str,
-    /// The index of its last entry.
+    /// Index of the server's last log entry.
     pub log: u64,
-    /// Its voters, and those that are being replaced.
+    /// The voters and the outgoing voters of the applied configuration.
     pub conf: [Vec<String>; 2],
-    /// Who votes with us, where a configuration counts before it is applied.
+    /// The voters of the latest appended configuration, which Raftworks uses even before it is
+    /// applied. Not serialized.
     #[cfg_attr(feature = "report", serde(skip))]
     pub members: Arc<[Voters]>,
-    /// The message that it is about.
+    /// The message that was sent or received, if any.
     #[cfg_attr(feature = "report", serde(skip_serializing_if = "Option::is_none"))]
     pub msg: Option<EtcdMessage>,
-    /// The change of members that it is about.
+    /// The configuration change that was proposed or applied, if any.
     #[cfg_attr(feature = "report", serde(skip_serializing_if = "Option::is_none"))]
     pub prop: Option<ConfChange>,
 }
 
-/// What a server keeps on its disk.
+/// A server's persistent state, called `HardState` in etcd/raft.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "report", derive(Serialize))]
 pub struct EtcdState {
-    /// Its term.
+    /// Current term.
     pub term: u64,
-    /// Its vote in that term; `0` is none.
+    /// The candidate voted for in the current term, or `0` for none.
     pub vote: String,
-    /// Its commit index.
+    /// Commit index.
     pub commit: u64,
 }
 
-/// A message.
+/// A Raft message in etcd/raft's form.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "report", derive(Serialize))]
 #[cfg_attr(feature = "report", serde(rename_all = "camelCase"))]
 pub struct EtcdMessage {
-    /// Its kind.
+    /// Message type, such as `MsgApp`.
     #[cfg_attr(feature = "report", serde(rename = "type"))]
     pub kind: &'static str,
     /// The sender's term.
     pub term: u64,
-    /// The sender.
+    /// ID of the sender.
     pub from: String,
-    /// The receiver.
+    /// ID of the receiver.
     pub to: String,
-    /// How many entries it carries; of a snapshot, its last index.
+    /// Number of entries or, for a snapshot, its last index.
     pub entries: u64,
-    /// The term that goes with `index`.
+    /// Term of the entry at `index` or, in a rejection, at `reject_hint`.
     pub log_term: u64,
-    /// The entry before those that it carries, or that it acknowledges.
+    /// Index of the entry preceding the new ones, of a candidate's last entry, or of the entry
+    /// being acknowledged or rejected.
     pub index: u64,
     /// The sender's commit index.
     pub commit: u64,
     /// Always `0`, as in etcd/raft.
     pub vote: String,
-    /// Whether it says no.
+    /// Whether the message is a rejection.
     pub reject: bool,
-    /// Where to look next.
+    /// In a rejection, the index that the leader should probe next.
     pub reject_hint: u64,
 }
 
@@ -95,31 +97,31 @@ impl EtcdMessage {
     }
 }
 
-/// What an event says besides.
+/// The `prop` object of a configuration event.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "report", derive(Serialize))]
 pub struct ConfChange {
-    /// A change of members.
+    /// The configuration change.
     pub cc: Change,
 }
 
-/// A change of members.
+/// The contents of a configuration change.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "report", derive(Serialize))]
 pub struct Change {
-    /// Each server whose part changes.
+    /// The servers whose membership changes.
     #[cfg_attr(feature = "report", serde(skip_serializing_if = "Vec::is_empty"))]
     pub changes: Vec<SingleChange>,
-    /// The voters afterwards.
+    /// The voters after the change.
     #[cfg_attr(feature = "report", serde(skip_serializing_if = "Vec::is_empty"))]
     pub newconf: Vec<String>,
 }
 
-/// A server whose part changes.
+/// A change to one server's membership.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "report", derive(Serialize))]
 pub struct SingleChange {
-    /// Which one.
+    /// ID of the server.
     pub nid: String,
     /// `AddNewServer`, `AddLearner` or `RemoveServer`.
     pub action: &'static str,
@@ -133,7 +135,7 @@ impl ConfChange {
     }
 }
 
-/// The voters of a configuration, and those that are being replaced.
+/// Returns the IDs of the voters and of the outgoing voters in `configuration`.
 pub(super) fn names_of(configuration: &Configuration) -> [Vec<String>; 2] {
     let names = |members: Option<&Members>| {
         let voters = members.map_or(&[][..], Members::voters);
@@ -145,7 +147,7 @@ pub(super) fn names_of(configuration: &Configuration) -> [Vec<String>; 2] {
     ]
 }
 
-/// What changes from one configuration to the next, in the order of servers.
+/// Returns the membership changes from `old` to `new`, ordered by server ID.
 pub(super) fn changes_between(old: &Configuration, new: &Configuration) -> Vec<SingleChange> {
     let part_of = |configuration: &Configuration, id: ServerId| {
         let members = configuration.members();

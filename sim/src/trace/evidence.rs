@@ -1,179 +1,179 @@
-//! What was seen where a claim did not hold.
+//! Structured details of violated and inconclusive invariant checks on a trace.
 
 use std::fmt;
 
 use super::observation::Name;
 
-/// What was seen where a claim did not hold.
+/// The observed facts that show an invariant violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Evidence {
-    /// Two leaders of one term.
+    /// Two servers were leaders in the same term.
     TwoLeaders {
-        /// The term.
+        /// The term with two leaders.
         term: u64,
-        /// Who led it first.
+        /// The leader that was observed first.
         first: Name,
-        /// Who leads it, too.
+        /// The leader that was observed second.
         second: Name,
     },
-    /// A leader for whom no majority voted.
+    /// A server became leader without votes from a majority.
     NotElected {
-        /// The server.
+        /// The leader.
         server: Name,
-        /// The term that it leads.
+        /// The leader's term.
         term: u64,
-        /// Voters that did not vote for it.
+        /// Voters known not to have voted for it.
         without: Vec<Name>,
-        /// How many voters there are.
+        /// Total number of voters.
         voters: usize,
     },
-    /// A leader committed what no majority has.
+    /// A leader committed an entry that is not stored on a majority.
     NotOnMajority {
-        /// The server.
+        /// The leader.
         server: Name,
-        /// The entry.
+        /// Index of the entry.
         index: u64,
-        /// Voters that do not have it.
+        /// Voters known to lack the entry.
         without: Vec<Name>,
-        /// How many voters there are.
+        /// Total number of voters.
         voters: usize,
     },
-    /// Two votes in one term.
+    /// A server voted for two candidates in one term.
     TwoVotes {
-        /// The server.
+        /// The voter.
         server: Name,
-        /// The term.
+        /// The term of both votes.
         term: u64,
-        /// For whom it voted.
+        /// The candidate that it voted for first.
         first: Name,
-        /// For whom it votes now.
+        /// The candidate that it voted for second.
         second: Name,
     },
-    /// A term that is older than the one before.
+    /// A server's term decreased.
     OlderTerm {
-        /// The server.
+        /// The affected server.
         server: Name,
-        /// The term before.
+        /// The previous term.
         before: u64,
-        /// The term now.
+        /// The new, lower term.
         term: u64,
     },
-    /// A leader removed an entry of its own.
+    /// A leader removed an entry from its own log.
     LeaderRemoved {
-        /// The server.
+        /// The leader.
         server: Name,
-        /// The term that it leads.
+        /// The leader's term.
         term: u64,
-        /// The first entry that is gone.
+        /// Index of the first removed entry.
         index: u64,
     },
-    /// The same entry follows different ones.
+    /// Two logs contain an entry with the same index and term, but disagree on the preceding entry.
     LogsDiffer {
-        /// The server.
+        /// The server at which the mismatch was observed.
         server: Name,
-        /// The entry.
+        /// Index of the shared entry.
         index: u64,
-        /// Its term.
+        /// Term of the shared entry.
         term: u64,
-        /// The term of the entry before, here.
+        /// Term of the preceding entry on `server`.
         before: u64,
-        /// The term of the entry before, at another server.
+        /// Term of the preceding entry in the other log.
         elsewhere: u64,
     },
-    /// A leader lacks what was committed.
+    /// A leader lacks a committed entry.
     LeaderLacks {
-        /// The server.
+        /// The leader.
         server: Name,
-        /// The term that it leads.
+        /// The leader's term.
         term: u64,
-        /// The entry.
+        /// Index of the missing entry.
         index: u64,
-        /// The term in which it was called committed.
+        /// The earliest term in which the entry was reported as committed.
         in_term: u64,
     },
-    /// Two servers call different entries committed.
+    /// Two servers committed different entries at the same index.
     CommitsDiffer {
-        /// The server.
+        /// The server at which the conflict was observed.
         server: Name,
-        /// The entry.
+        /// The conflicting index.
         index: u64,
-        /// The term of its entry.
+        /// Term of the entry on `server`.
         term: u64,
-        /// Another server.
+        /// The server that committed this index first.
         other: Name,
-        /// The term of the entry of that one.
+        /// Term of the entry on `other`.
         other_term: u64,
     },
-    /// A commit index that is lower than the one before.
+    /// A server's commit index decreased.
     CommitFell {
-        /// The server.
+        /// The affected server.
         server: Name,
-        /// The commit index before.
+        /// The previous commit index.
         before: u64,
-        /// The commit index now.
+        /// The new, lower commit index.
         commit: u64,
     },
-    /// Something is called committed that is not there.
+    /// A server's commit index is beyond the end of its log.
     CommittedNotThere {
-        /// The server.
+        /// The affected server.
         server: Name,
-        /// What it calls committed.
+        /// Its commit index.
         commit: u64,
-        /// Where its log ends.
+        /// Its last log index.
         last: u64,
     },
-    /// Something is applied that is not committed.
+    /// A server applied an entry beyond its commit index.
     AppliedNotCommitted {
-        /// The server.
+        /// The affected server.
         server: Name,
-        /// What it applied.
+        /// Its last applied index.
         applied: u64,
-        /// What it calls committed.
+        /// Its commit index.
         commit: u64,
     },
-    /// Something is applied again.
+    /// A server's last applied index decreased.
     AppliedFell {
-        /// The server.
+        /// The affected server.
         server: Name,
-        /// What it had applied.
+        /// The previous last applied index.
         before: u64,
-        /// What it applied after that.
+        /// The new, lower last applied index.
         applied: u64,
     },
-    /// Two servers applied different entries.
+    /// Two servers applied different entries at the same index.
     AppliedDiffer {
-        /// The server.
+        /// The server at which the conflict was observed.
         server: Name,
-        /// The index.
+        /// The conflicting index.
         index: u64,
-        /// Another server.
+        /// The server that applied this index first.
         other: Name,
     },
 }
 
-/// What a trace would have to say for a claim to be judged at some moment.
+/// Information that a trace would need to decide an inconclusive check.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Missing {
-    /// For whom these servers voted.
+    /// The votes of some servers are unknown.
     Votes {
         /// The leader.
         server: Name,
-        /// The term that it leads.
+        /// The leader's term.
         term: u64,
-        /// Of whom it is not known whether they voted for it.
+        /// The voters whose votes are unknown.
         of: Vec<Name>,
     },
-    /// Whether these servers have an entry.
+    /// It is unknown whether some servers store an entry.
     Entry {
-        /// The entry.
+        /// Index of the entry.
         index: u64,
-        /// Of whom it is not known.
+        /// The voters whose logs are unknown.
         of: Vec<Name>,
     },
-    /// Which came first: what makes it true stands further on, and lines without a time
-    /// may have arrived late.
+    /// The order of events is unknown. The majority appears only in later lines, which have no
+    /// timestamps and may have been logged late.
     Order,
-    /// Who votes.
+    /// The set of voters is unknown.
     Members,
 }
 

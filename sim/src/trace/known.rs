@@ -1,71 +1,73 @@
-//! What is known of one server so far, of its log above all.
+//! Reconstructs a server's state, especially its log, from partial observations.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::observation::{LogPart, Name, Observation, ObservedRole, SnapshotEnd, Voters};
 
-/// What is known of a server.
+/// The accumulated knowledge of one server's state. A field is `None` if its value is unknown.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Known {
-    /// What it takes itself for.
+    /// Current role.
     pub role: Option<ObservedRole>,
-    /// Its current term.
+    /// Current term.
     pub term: Option<u64>,
-    /// Its vote in this term; `Some(None)` is none yet.
+    /// Vote in the current term. `Some(None)` means that the server is known not to have voted.
     pub voted_for: Option<Option<Name>>,
-    /// The term that it leads.
+    /// The current term, if the server is its leader.
     pub(super) leads: Option<u64>,
-    /// The highest index that it knows to be committed.
+    /// Commit index.
     pub commit_index: Option<u64>,
-    /// The highest index that it applied.
+    /// Highest index applied to the state machine.
     pub last_applied: Option<u64>,
     log: KnownLog,
-    /// Single entries of which it was said that they are in its log.
+    /// Terms of individual entries known to be in the log, by index.
     has: BTreeMap<u64, u64>,
-    /// Who votes, as far as it knows.
+    /// The voters in the server's configuration.
     pub(super) members: Option<Arc<[Voters]>>,
     pub(super) watched: Watched,
 }
 
-/// How closely a server is observed, whatever becomes of what it knows itself.
+/// The completeness of the trace for one server. Unlike the server's state, this survives restarts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct Watched {
-    /// It said that it started, and everything that it did since.
+    /// Whether the trace includes a start of the server, and thus everything that it did
+    /// afterwards.
     since_start: bool,
-    /// It is looked at now and then only.
+    /// Whether the server is only sampled periodically.
     sampled: bool,
-    /// Its votes in this term and in later ones are known.
+    /// The first term for which all of the server's votes are known.
     votes_from: u64,
-    /// The last index that its log ever had.
+    /// The highest last index that the server's log has ever had.
     pub(super) most: u64,
 }
 
 impl Watched {
-    /// What an observation says about how the server is observed.
+    /// Updates the completeness from `observation`.
     pub(super) fn learn(&mut self, seen: &Observation) {
         self.sampled |= seen.sampled;
         if seen.started && !self.since_start {
             self.since_start = true;
-            // What it did in this term before it started is in what it kept.
+            // An earlier vote in this term is known only if the start observation reports the
+            // persisted vote.
             let unsaid = u64::from(seen.voted_for.is_none());
             self.votes_from = seen.term.map_or(0, |term| term.saturating_add(unsaid));
         }
     }
 
-    /// Whether it says everything that it does.
+    /// Returns whether the trace records everything that the server does.
     pub(super) fn is_whole(self) -> bool {
         self.since_start && !self.sampled
     }
 
-    /// Whether a vote in this term would have been told.
+    /// Returns whether a vote in `term` would appear in the trace.
     pub(super) fn tells_votes_of(self, term: u64) -> bool {
         self.is_whole() && self.votes_from <= term
     }
 }
 
-/// A log, of which entries up to `base` are unknown, and those after it are
-/// known by their terms, by their number only, or not at all.
+/// A partially known log. Entries up to `base` are unknown. For the rest, we know their terms, only
+/// the last index, or nothing.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct KnownLog {
     base: u64,
@@ -75,8 +77,8 @@ struct KnownLog {
 }
 
 impl Known {
-    /// Takes over what an observation says, for those who show it. Who judges looks
-    /// at each part before the next.
+    /// Merges a whole observation into the state, for display. The checker instead applies and
+    /// checks one field at a time.
     pub fn learn(&mut self, seen: &Observation) {
         self.begin(seen);
         if seen.term.is_some() && seen.term != self.term {
@@ -103,7 +105,7 @@ impl Known {
         self.last_applied = seen.last_applied.or(self.last_applied);
     }
 
-    /// The term of an entry that is in its log, as far as that was said.
+    /// Returns the term of the log entry at `index`, if it is known.
     pub fn entry(&self, index: u64) -> Option<u64> {
         let single = || self.has.get(&index).copied();
         self.term_at(index)
@@ -111,14 +113,15 @@ impl Known {
             .or_else(single)
     }
 
-    /// Whether a snapshot took the place of this entry.
+    /// Returns whether the entry at `index` has been replaced by a snapshot.
     pub fn in_snapshot(&self, index: u64) -> bool {
         self.log.base_term.is_some() && (1..=self.log.base).contains(&index)
     }
 
-    /// Forgets what does not count any more. What a server keeps in memory only is gone
-    /// when it starts: even the term that it was in, when that was not on its disk yet
-    /// and it had told nobody.
+    /// Discards the state that `observation` invalidates.
+    ///
+    /// A restart loses all volatile state. That includes the term, which may not have been
+    /// persisted or sent to any peer yet. A wipe also loses the log.
     pub(super) fn begin(&mut self, seen: &Observation) {
         let keeps_disk = seen.started && !seen.wiped;
         if seen.wiped || seen.started {
@@ -137,8 +140,8 @@ impl Known {
         self.members = seen.members.clone().or(self.members.take());
     }
 
-    /// Whoever is looked at now and then may have got other entries since, or started again.
-    /// A leader that still leads has done neither.
+    /// Discards the state that may have changed between two samples. The server may have replaced
+    /// entries or restarted, unless it is still the leader of the same term.
     fn doubt(&mut self, seen: &Observation) {
         let same_term = seen.term.is_none_or(|term| self.term == Some(term));
         let is_leader = seen.role.is_none_or(|role| role == ObservedRole::Leader);
@@ -158,30 +161,32 @@ impl Known {
         }
     }
 
-    /// Whether it is looked at now and then only.
+    /// Returns whether the server is only sampled periodically.
     pub(super) fn is_sampled(&self) -> bool {
         self.watched.sampled
     }
 
-    /// What a leader committed since this was its commit index. What it had committed when
-    /// it was first seen may be old.
+    /// Returns a leader's commit index if it has advanced beyond `before`.
+    ///
+    /// If `before` is unknown and the trace is incomplete, returns `None`, because the commit may
+    /// predate this leader.
     pub(super) fn commits_since(&self, before: Option<u64>) -> Option<u64> {
         self.leads?;
         let before = before.or_else(|| self.watched.is_whole().then_some(0))?;
         self.commit_index.filter(|&commit| commit > before)
     }
 
-    /// Its log reached as far as it does now.
+    /// Updates the high-water mark of the last log index.
     pub(super) fn remember_end(&mut self) {
         self.watched.most = self.watched.most.max(self.last().unwrap_or(0));
     }
 
-    /// Entries up to here are unknown.
+    /// Returns the index up to which the entries are unknown.
     pub(super) fn base(&self) -> u64 {
         self.log.base
     }
 
-    /// Where its log ends.
+    /// Returns the last log index, if it is known.
     pub fn last(&self) -> Option<u64> {
         let log = &self.log;
         let terms = log.terms.as_ref();
@@ -190,7 +195,7 @@ impl Known {
             .or(log.last_index)
     }
 
-    /// The term of an entry, if that is known.
+    /// Returns the term at `index` in the contiguous known part of the log, including its base.
     pub(super) fn term_at(&self, index: u64) -> Option<u64> {
         let log = &self.log;
         if index == 0 {
@@ -203,8 +208,8 @@ impl Known {
         log.terms.as_ref()?.get(place).copied()
     }
 
-    /// From some index on its log is exactly this. Says which entry that was
-    /// known is gone, the first of them.
+    /// Replaces the end of the log with `suffix`. Returns the index of the first known entry that
+    /// this removes or overwrites.
     pub(super) fn replace(&mut self, part: &LogPart) -> Option<u64> {
         let from = part.from.max(1);
         let known_to = self.last();
@@ -212,7 +217,7 @@ impl Known {
         log.last_index = None;
         let starts_here = log.terms.is_none() || from <= log.base;
         if starts_here || known_to.is_none_or(|last| from > last.saturating_add(1)) {
-            // There is nothing known before it that it could be compared with.
+            // The suffix does not extend the known entries, so start over from it.
             log.base_term = if from - 1 == log.base {
                 log.base_term
             } else {
@@ -231,15 +236,15 @@ impl Known {
         (same < old.len()).then_some(from + same as u64)
     }
 
-    /// Its log ends here, and no more than that is said. Says which entry is
-    /// gone, the first of them.
+    /// Sets the last log index when no terms are given. Returns the index of the first entry that
+    /// this removes.
     pub(super) fn end_at(&mut self, last: u64) -> Option<u64> {
         let before = self.last();
         let log = &mut self.log;
         if let Some(terms) = &mut log.terms {
             let count = last.saturating_sub(log.base);
             if count > terms.len() as u64 {
-                // Of the entries that are new, no term is known.
+                // The terms of the new entries are unknown.
                 log.base = 0;
                 log.base_term = None;
                 log.terms = None;
@@ -253,7 +258,8 @@ impl Known {
             .map(|_| last.saturating_add(1))
     }
 
-    /// A snapshot took the place of its log up to its last entry.
+    /// Resets the log to the snapshot that ends at `end`, unless the log already contains that
+    /// entry.
     pub(super) fn restore(&mut self, end: SnapshotEnd) {
         if self.log.terms.is_some() && self.term_at(end.index) == Some(end.term) {
             return;

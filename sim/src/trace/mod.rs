@@ -1,12 +1,11 @@
-//! Traces: what happened in a run, written down for others, and what others
-//! wrote down about runs of theirs.
+//! Export of simulator runs as traces, and checking of traces from any Raft implementation.
 //!
-//! An [`Observation`] says what is known of one server at one moment, whoever
-//! made it. `watch` takes observations from a cluster of ours, [`Review`] judges
-//! any sequence of them as far as it goes, `etcd` and `shiviz` put a run into the
-//! words of other tools. `claim` says what can be judged.
-//! Nothing here reads or writes files; what knows JSON is in `json`, behind the cargo feature
-//! of that name.
+//! An [`Observation`] is a partial, implementation-neutral record of one server's state.
+//! [`ClusterObserver`] produces observations from a simulated cluster, and [`TraceChecker`] checks
+//! any sequence of them against each [`Invariant`]. [`EtcdTrace`] and [`ShiViz`] convert a run for
+//! other tools.
+//!
+//! This module does no I/O. JSON import and export need the `json` feature.
 
 mod claim;
 mod etcd;
@@ -36,19 +35,19 @@ use crate::digest::Digest;
 use crate::run::Run;
 use crate::scenario::Scenario;
 
-/// A cluster that does a little of everything. Its digest tells programs apart
-/// that would replay the same trace differently.
+/// A scenario that exercises many features. Its digest distinguishes simulator versions that would
+/// replay a trace differently.
 const PROBE: &str = "servers 3\nseed 5\nloss 3%\nduplicate 3%\nclient pause 1ms..9ms\n\
                      option pre-vote on\noption snapshots 20\nat 500ms crash leader\n\
                      at 800ms restart down\nat 900ms read x\nat 1s isolate leader\n\
                      at 1.4s heal\nat 1.5s transfer follower\nuntil 2s\n";
 
-/// Which behaviour this program has. Programs of the same behaviour replay each
-/// other's runs, and agree about this.
+/// Returns a fingerprint of the simulator's behavior: the digest of a fixed scenario. Builds that
+/// can replay each other's runs return the same value.
 ///
 /// # Panics
 ///
-/// Never: the scenario behind it is a constant that the tests read.
+/// Only if the built-in scenario fails to parse, which the tests rule out.
 pub fn engine() -> Digest {
     let scenario = Scenario::parse(PROBE).expect("a constant that the tests read");
     let until = scenario.until;

@@ -1,63 +1,62 @@
-//! What is known of one server at one moment, in words that any implementation
-//! of Raft could use. What is not known is left out.
+//! Implementation-neutral records of a Raft server's state. Everything but the server's name is
+//! optional, so a trace can report as little as it knows.
 
 use std::sync::Arc;
 
-/// What a server is called. Others than ours need not use numbers.
+/// A server's name. It is a string because other implementations may not use numeric IDs.
 pub type Name = Arc<str>;
 
-/// What is known of one server at one moment.
+/// A partial record of one server's state at one point in time. `None` means that a value was not
+/// reported.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Observation {
-    /// The server.
+    /// The observed server.
     pub server: Name,
-    /// When, in microseconds of whatever clock there was.
+    /// Timestamp in microseconds, relative to any epoch.
     pub time_us: Option<u64>,
-    /// It has just started: what it kept in memory only is gone.
+    /// Whether the server has just started, and so has lost its volatile state.
     pub started: bool,
-    /// It lost what was on its disk, so nothing that was known of it counts.
+    /// Whether the server has lost its disk, which invalidates everything known about it.
     pub wiped: bool,
-    /// From now on it is looked at now and then only: what it does not say may have
-    /// happened.
+    /// Whether the server is only sampled from now on, so that changes may go unreported.
     pub sampled: bool,
-    /// Who votes, as far as it knows: one group, or two that must both agree while the
-    /// members change.
+    /// The voters in the server's configuration: one set, or two during joint consensus.
     pub members: Option<Arc<[Voters]>>,
-    /// What it takes itself for.
+    /// Current role.
     pub role: Option<ObservedRole>,
-    /// Its current term.
+    /// Current term.
     pub term: Option<u64>,
-    /// Its vote in this term, once that is on its disk: `Some(None)` is none yet.
+    /// Persisted vote in the current term. `Some(None)` means that the server has not voted.
     pub voted_for: Option<Option<Name>>,
-    /// Its snapshot took the place of its log up to here.
+    /// Last entry of the snapshot that replaces the start of the log.
     pub snapshot: Option<SnapshotEnd>,
-    /// How its log goes on from some index to its end.
+    /// The log from some index to its end.
     pub log: Option<LogPart>,
-    /// The index of its last entry.
+    /// Index of the last log entry.
     pub last_index: Option<u64>,
-    /// Entries of which it is known that they are in its log.
+    /// `(index, term)` pairs of individual entries known to be in the log.
     pub has: Vec<(u64, u64)>,
-    /// The highest index that it knows to be committed.
+    /// Commit index.
     pub commit_index: Option<u64>,
-    /// The highest index that it applied.
+    /// Highest index applied to the state machine.
     pub last_applied: Option<u64>,
-    /// What it applied since it was observed before.
+    /// Entries applied since the previous observation.
     pub applied: Vec<Applied>,
 }
 
-/// Servers that decide together.
+/// A set of voters and its quorum sizes.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Voters {
-    /// Who they are.
+    /// Names of the voters.
     pub names: Vec<Name>,
-    /// How many of them elect a leader.
+    /// Number of votes needed to elect a leader.
     pub election: usize,
-    /// How many of them commit an entry.
+    /// Number of voters that must store an entry to commit it.
     pub commit: usize,
 }
 
 impl Voters {
-    /// Voters of whom a majority decides.
+    /// Creates a voter set with simple majority quorums.
     pub fn majority(names: Vec<Name>) -> Voters {
         let majority = names.len() / 2 + 1;
         Voters {
@@ -68,19 +67,19 @@ impl Voters {
     }
 }
 
-/// A role, as far as safety is concerned.
+/// A server's role, reduced to the distinctions that matter for safety.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ObservedRole {
-    /// It follows, or is about to ask who would vote for it.
+    /// A follower or pre-candidate.
     Follower,
-    /// It asks for votes.
+    /// A candidate in an election.
     Candidate,
-    /// It leads.
+    /// The leader of the current term.
     Leader,
 }
 
 impl ObservedRole {
-    /// The word for it.
+    /// Returns the name of the role as it appears in JSON.
     pub fn name(self) -> &'static str {
         match self {
             ObservedRole::Follower => "follower",
@@ -90,29 +89,30 @@ impl ObservedRole {
     }
 }
 
-/// The end of a log: from this index on it has entries of exactly these terms.
+/// The terms of all entries from some index to the end of a log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LogPart {
-    /// The index of the first of them.
+    /// Index of the first entry.
     pub from: u64,
-    /// Their terms, to the end of the log.
+    /// Term of each entry, up to the end of the log.
     pub terms: Vec<u64>,
 }
 
 /// The last entry that a snapshot covers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SnapshotEnd {
-    /// Its index.
+    /// Index of that entry.
     pub index: u64,
-    /// Its term.
+    /// Term of that entry.
     pub term: u64,
 }
 
 /// An entry that a state machine applied.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Applied {
-    /// Its index.
+    /// Log index of the entry.
     pub index: u64,
-    /// A text that is the same for the same command, and another for another.
+    /// A fingerprint of the command, such as a hash. It must be equal exactly when the commands are
+    /// equal.
     pub value: Arc<str>,
 }

@@ -1,10 +1,26 @@
-//! Judges a sequence of observations, wherever they come from, as far as what
-//! was observed allows.
+//! Checks a sequence of observations from any Raft implementation against the safety invariants.
 //!
-//! This trusts nobody's word for more than it says: what a server calls committed
-//! is a claim of that server, and two claims may contradict each other. It says
-//! how often it could look, and what it could not judge at all. What there is to
-//! judge is in `claim`, what is known of one server in `known`.
+//! The checker assumes nothing beyond what the trace states. A commit index, for example, is only
+//! one server's report and may contradict another's. Each result includes the number of checks
+//! made, and an invariant for which the trace has too little data is reported as not checked.
+//!
+//! ```
+//! use raftworks_sim::trace::{Claim, Observation, ObservedRole, Review, Verdict};
+//!
+//! let mut checker = Review::new();
+//! for (line, server) in [(1, "a"), (2, "b")] {
+//!     let observation = Observation {
+//!         server: server.into(),
+//!         role: Some(ObservedRole::Leader),
+//!         term: Some(3),
+//!         ..Observation::default()
+//!     };
+//!     checker.observe(line, &observation);
+//! }
+//! let result = &checker.finish()[0];
+//! assert_eq!(result.claim, Claim::ElectionSafety);
+//! assert!(matches!(result.verdict, Verdict::Violated { .. }));
+//! ```
 
 mod majority;
 mod pending;
@@ -18,55 +34,55 @@ use super::evidence::Evidence;
 use super::known::Known;
 use super::observation::{LogPart, Name, Observation, ObservedRole, Voters};
 
-/// How many committed entries are compared with leaders' logs at most: the one
-/// thing whose cost is a product.
+/// Budget for comparing committed entries with new leaders' logs, the only check whose cost is
+/// quadratic.
 const MAX_COMPARED: u64 = 50_000_000;
-/// Breaches that are told of one claim.
+/// Maximum number of violations reported per invariant.
 const MAX_BREACHES: usize = 10;
 
-/// Judges observations in the order in which they are shown.
+/// An incremental invariant checker for a stream of observations.
 #[derive(Clone, Debug, Default)]
 pub struct Review {
     servers: BTreeMap<Name, Known>,
-    /// The first leader of each term.
+    /// The first observed leader of each term.
     leaders: BTreeMap<u64, Name>,
     votes: BTreeMap<(Name, u64), Name>,
-    /// The term of the entry before an entry of this index and term.
+    /// Maps an entry's `(index, term)` to the term of the preceding entry.
     before: BTreeMap<(u64, u64), u64>,
     committed: BTreeMap<u64, Commit>,
     applied: BTreeMap<u64, (Arc<str>, Name)>,
     looks: BTreeMap<Claim, u64>,
     breaches: BTreeMap<Claim, Vec<Breach>>,
     untold: BTreeMap<Claim, Untold>,
-    /// What takes a majority that is not known yet.
+    /// Quorum checks that later observations may still satisfy.
     open: Vec<Question>,
-    /// Who votes, as somebody said last.
+    /// The most recently reported voters, from any server.
     members: Option<Arc<[Voters]>>,
-    /// Votes are among the things that are told.
+    /// Whether the trace reports votes at all.
     tells_votes: bool,
     now_us: Option<u64>,
     compared: u64,
     line: u64,
 }
 
-/// An entry that somebody called committed.
+/// An entry that some server reported as committed.
 #[derive(Clone, Debug)]
 struct Commit {
     term: u64,
-    /// Who said so first.
+    /// The first server to report it.
     by: Name,
-    /// The lowest term in which somebody said so.
+    /// The lowest term in which it was reported.
     in_term: u64,
 }
 
 impl Review {
-    /// Nothing has been observed yet.
+    /// Creates a checker with no observations.
     pub fn new() -> Review {
         Review::default()
     }
 
-    /// One observation, no earlier than the one before; `line` says where it stands, for
-    /// what is told later.
+    /// Checks one observation. Observations must be passed in chronological order. `line` is used
+    /// only to report results.
     pub fn observe(&mut self, line: u64, seen: &Observation) {
         self.go_on_to(seen);
         self.line = line;
@@ -101,7 +117,7 @@ impl Review {
             .for_each(|q| self.require_majority(q));
     }
 
-    /// The judgements, in the order of [`CLAIMS`].
+    /// Returns the result for each invariant, in the order of [`INVARIANTS`].
     pub fn finish(mut self) -> Vec<Judgement> {
         self.settle();
         let judge = |claim: Claim| {
@@ -206,7 +222,8 @@ impl Review {
         }
     }
 
-    /// Each new entry must follow what entries of its index and term follow.
+    /// Checks Log Matching: entries with the same index and term must have predecessors with the
+    /// same term.
     fn match_logs(&mut self, known: &Known, part: &LogPart, seen: &Observation) {
         let from = part.from.max(1);
         let mut previous = known.term_at(from - 1);
@@ -227,7 +244,7 @@ impl Review {
         }
     }
 
-    /// A new leader has what was committed in earlier terms.
+    /// Checks Leader Completeness: a new leader must have every entry committed in earlier terms.
     fn look_at_leader(&mut self, known: &Known, led: Option<u64>, seen: &Observation) {
         let Some(term) = known.leads.filter(|_| known.leads != led) else {
             return;
@@ -240,7 +257,7 @@ impl Review {
             if self.compared > MAX_COMPARED {
                 return;
             }
-            // Without the terms, only the end of the log is known.
+            // If the term is unknown, an entry is provably missing only beyond the end of the log.
             let has = match known.term_at(index) {
                 Some(own) => own == commit.term,
                 None if index > last => false,
@@ -298,7 +315,7 @@ impl Review {
         let first = before.unwrap_or(0).max(known.base()) + 1;
         let last = commit.min(known.last().unwrap_or(0));
         for index in first..=last {
-            // What is not known does not become known further on.
+            // The known terms are contiguous, so all later ones are unknown too.
             let Some(term) = known.term_at(index) else {
                 break;
             };

@@ -1,5 +1,5 @@
-//! A run as a log for `ShiViz`, which draws it as a space-time diagram: each event
-//! with a vector clock, from which it finds what happened before what.
+//! Exports a run as a log for `ShiViz`, which draws space-time diagrams. Each record carries a
+//! vector clock, from which `ShiViz` derives the happens-before relation.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
@@ -8,28 +8,29 @@ use crate::event::{Event, EventKind};
 use crate::flight::{Address, MessageId};
 use crate::world::World;
 
-/// What the file begins with: the pattern of a record, and an empty line, which
-/// says that there is only one run in it.
+/// File header: the regular expression for a record, then an empty line, which means that the file
+/// contains a single execution.
 pub const SHIVIZ_HEADER: &str = "(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n";
 
-/// How far each host was when something happened.
+/// A vector clock: the number of events known from each host.
 type Clock = BTreeMap<Address, u64>;
 
-/// Follows a run and writes its records.
+/// Converts a run, event by event, into `ShiViz` records.
 #[derive(Clone, Debug, Default)]
 pub struct ShiViz {
     clocks: BTreeMap<Address, Clock>,
-    /// For each message on its way, how far its sender knew everybody to be.
+    /// The sender's vector clock for each in-flight message.
     sent: BTreeMap<MessageId, Clock>,
 }
 
 impl ShiViz {
-    /// Nothing has happened yet.
+    /// Creates an exporter with all clocks at zero.
     pub fn new() -> ShiViz {
         ShiViz::default()
     }
 
-    /// The records of the latest event: one for each host that it happened to.
+    /// Returns the records for the latest event in `world`, one per host involved. Call this after
+    /// every event.
     pub fn observe(&mut self, world: &World) -> String {
         let mut out = String::new();
         let Some(event) = world.last_event() else {
@@ -63,8 +64,8 @@ impl ShiViz {
     }
 }
 
-/// Where an event happened: where a message arrived, and everywhere where
-/// something was decided, done, or sent.
+/// Returns the hosts involved in `event`: its target, and every host that made a decision or sent a
+/// message.
 fn hosts_of(event: &Event) -> Vec<Address> {
     let mut hosts: Vec<Address> = Vec::new();
     match &event.kind {
@@ -93,7 +94,7 @@ fn hosts_of(event: &Event) -> Vec<Address> {
     hosts
 }
 
-/// What happened, on one line.
+/// Describes `event` on a single line, from the point of view of `host`.
 fn words(event: &Event, host: Address) -> String {
     let mut words = match &event.kind {
         EventKind::Delivered { message, .. } => format!("receives {message}"),
@@ -116,7 +117,7 @@ fn words(event: &Event, host: Address) -> String {
     )
 }
 
-/// A host's name, without spaces.
+/// Displays a host name without spaces, such as `server-1`.
 struct Host(Address);
 
 impl fmt::Display for Host {

@@ -1,4 +1,4 @@
-//! Observing a cluster of ours: after each event, what changed at which server.
+//! Produces observations from a simulated cluster by diffing each server's state after every event.
 
 use std::sync::Arc;
 
@@ -10,17 +10,17 @@ use crate::event::{Effect, Event, EventKind};
 use crate::host::Host;
 use crate::world::{World, hash_of};
 
-/// Follows a run and says what changed.
+/// Converts a run, event by event, into observations of the state that changed.
 #[derive(Clone, Debug)]
 pub struct Watch {
     seen: Vec<Seen>,
 }
 
-/// What was known of a server so far.
+/// The last observed state of a server.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Seen {
     name: Name,
-    /// Its disk was wiped while it was down.
+    /// Whether the server's disk was wiped while it was down.
     wiped: bool,
     up: bool,
     incarnation: u32,
@@ -34,7 +34,7 @@ struct Seen {
 }
 
 impl Watch {
-    /// Begins to watch; what the servers start with is observed first.
+    /// Creates an observer. Also returns an observation of each server's initial state.
     pub fn new(world: &World) -> (Watch, Vec<Observation>) {
         let mut first = Vec::new();
         let seen = world.hosts().iter().map(|host| {
@@ -47,7 +47,8 @@ impl Watch {
         (Watch { seen }, first)
     }
 
-    /// What the latest event changed, in the order of servers.
+    /// Returns an observation for each server that the latest event changed, ordered by server ID.
+    /// Call this after every event.
     pub fn observe(&mut self, world: &World) -> Vec<Observation> {
         let Some(event) = world.last_event() else {
             return Vec::new();
@@ -78,7 +79,7 @@ impl Watch {
 impl Seen {
     fn of(host: &Host, name: Name, members: Arc<[Voters]>) -> Seen {
         let server = host.node();
-        // A vote counts, and is told to anybody, when it is on the disk.
+        // A vote counts, and is sent to the candidate, only once it is durable.
         let durable = host.disk().hard_state();
         let voted_for = durable.voted_for.filter(|_| durable.term == server.term());
         Seen {
@@ -97,7 +98,7 @@ impl Seen {
     }
 }
 
-/// Whether somebody wiped this server's disk.
+/// Returns whether `event` wiped the disk of `server`.
 fn wiped(event: &Event, server: ServerId) -> bool {
     matches!(
         &event.kind,
@@ -106,7 +107,7 @@ fn wiped(event: &Event, server: ServerId) -> bool {
     )
 }
 
-/// Everything, of a server that begins.
+/// Returns the full state of a server that has just started.
 fn started(host: &Host, now: &Seen, world: &World) -> Observation {
     Observation {
         started: true,
@@ -122,7 +123,7 @@ fn started(host: &Host, now: &Seen, world: &World) -> Observation {
     }
 }
 
-/// What is different now, if anything is.
+/// Returns the fields that differ between `before` and `now`, or `None` if nothing changed.
 fn changed(
     host: &Host,
     before: &Seen,
@@ -146,7 +147,7 @@ fn changed(
         }
     }
     if first.is_some() || installed {
-        // Members change with the log only.
+        // The configuration can change only if the log did.
         now.members = members_of(host.node().configuration());
     }
     let mut applied = Vec::new();
@@ -159,7 +160,7 @@ fn changed(
             && *server == host.id()
         {
             let entries = host.node().log().range(*first, *last);
-            // A witness applies nothing.
+            // A witness has no commands to apply.
             let entries = entries.filter(|entry| entry.payload != Payload::Omitted);
             applied.extend(entries.map(|entry| Applied {
                 index: entry.index.0,
@@ -196,7 +197,7 @@ fn plain(now: &Seen, world: &World) -> Observation {
     }
 }
 
-/// The end of a server's log, from this index or from where it was compacted on.
+/// Returns the log from index `first`, or from the first uncompacted entry if that is later.
 fn log_from(host: &Host, first: Index) -> LogPart {
     let log = host.node().log();
     let from = first.max(log.base().index.next());
@@ -207,7 +208,7 @@ fn log_from(host: &Host, first: Index) -> LogPart {
     }
 }
 
-/// Where a log begins that does not begin at index 1.
+/// Returns the last compacted entry, or `None` if the log starts at index 1.
 fn snapshot_of(host: &Host) -> Option<SnapshotEnd> {
     let base = host.node().log().base();
     (base.index > Index(0)).then_some(SnapshotEnd {
@@ -216,7 +217,7 @@ fn snapshot_of(host: &Host) -> Option<SnapshotEnd> {
     })
 }
 
-/// Who votes: one group, or two while the members change.
+/// Returns the voters of `configuration`: one set, or two during joint consensus.
 pub(super) fn members_of(configuration: &Configuration) -> Arc<[Voters]> {
     let voters = |members: &Members| Voters {
         names: members.voters().iter().copied().map(name_of).collect(),

@@ -1,5 +1,5 @@
-//! Follows an event back to its causes: a message to where it left, a write to
-//! what asked for it, an election to the silence before it.
+//! Traces an event back through its causes: a delivery to the send, a completed write to the event
+//! that issued it, and an election to the missed heartbeats before it.
 
 use raftworks_core::{ElectionReason, Note, ServerId, Term, VoteRefusal};
 
@@ -9,10 +9,10 @@ use crate::event::{Event, EventKind};
 use crate::outline::{Brief, Marks, Outline, What};
 use crate::run::Run;
 
-/// The most events that one chain follows.
+/// Maximum number of causal links to follow.
 const MOST_LINKS: usize = 10;
 
-/// The chain from an event back to what started it.
+/// Returns the causal chain of the event with index `number`, starting with that event.
 pub(super) fn of_event(run: &Run, number: u64) -> Vec<Step> {
     let votes = both_votes(run, number);
     if !votes.is_empty() {
@@ -40,8 +40,8 @@ pub(super) fn of_event(run: &Run, number: u64) -> Vec<Step> {
     steps
 }
 
-/// Where one term has two leaders, somebody voted for both: its votes, and the crash
-/// between them that made it forget the first.
+/// Explains an Election Safety or one-vote violation at event `number`. Returns both votes of the
+/// server that voted twice, and any crash between them that made it forget the first.
 fn both_votes(run: &Run, number: u64) -> Vec<Step> {
     let two_lead = |violation: &Violation| {
         let property = violation.property;
@@ -88,7 +88,7 @@ fn both_votes(run: &Run, number: u64) -> Vec<Step> {
     Vec::new()
 }
 
-/// Who voted for whom in this term; who starts an election votes for itself.
+/// Returns the `(voter, candidate)` pairs for `term` in `event`. A candidate votes for itself.
 fn votes_in(event: &Event, term: Term) -> impl Iterator<Item = (ServerId, ServerId)> {
     event
         .notes
@@ -103,10 +103,10 @@ fn votes_in(event: &Event, term: Term) -> impl Iterator<Item = (ServerId, Server
         })
 }
 
-/// The event that this one follows from.
+/// Returns the index of the event that directly caused `event`.
 fn before(run: &Run, event: &Event) -> Option<u64> {
     event.cause.or_else(|| match &event.kind {
-        // What a client asks again, it asked before.
+        // A retry is caused by the client's previous attempt.
         EventKind::ClientActed { client } => {
             let lane = run.world().hosts().len() + client.0 as usize;
             let asks = |brief: &Brief| brief.what == What::Client && brief.lane() == Some(lane);
@@ -120,7 +120,7 @@ fn before(run: &Run, event: &Event) -> Option<u64> {
     })
 }
 
-/// What else explains an event, and whether that explains it wholly.
+/// Returns additional causes of `event`, and whether they explain it fully and so end the chain.
 fn beside(run: &Run, event: &Event) -> (Vec<Step>, bool) {
     for (server, note) in &event.notes {
         match note {
@@ -142,7 +142,7 @@ fn beside(run: &Run, event: &Event) -> (Vec<Step>, bool) {
     (Vec::new(), false)
 }
 
-/// What kept a server from hearing of a leader until its timer ran out (§5.2).
+/// Explains why `server` did not hear from a leader before its election timeout (§5.2).
 fn silence_before(run: &Run, event: &Event, server: ServerId) -> Vec<Step> {
     let lane = lane_of(server);
     let set = timer_set(run, event.number, server);
@@ -159,8 +159,7 @@ fn silence_before(run: &Run, event: &Event, server: ServerId) -> Vec<Step> {
         };
         steps.push(step(Some(number), fact));
     }
-    // The first message that should have come and did not, and whatever was done
-    // to the cluster since the timer was set.
+    // Find the first `AppendEntries` lost since the timer was reset, and the latest fault.
     let inside = |wanted: &dyn Fn(&Brief) -> bool| {
         let briefs = run.outline()?.briefs();
         let later = briefs
@@ -179,7 +178,7 @@ fn silence_before(run: &Run, event: &Event, server: ServerId) -> Vec<Step> {
         .into_iter()
         .filter_map(|what| last_done(run, event.number, what, None))
         .max();
-    // What the last heartbeat could not know of yet: it had left already.
+    // A fault also counts if it happened while the last heartbeat was in flight.
     let briefs = run.outline().map(crate::outline::Outline::briefs);
     let heartbeat = briefs.and_then(|briefs| briefs.get(from as usize)?.cause());
     let recent = fault.filter(|&fault| fault >= heartbeat.unwrap_or(from) || lost.is_some());
@@ -187,7 +186,8 @@ fn silence_before(run: &Run, event: &Event, server: ServerId) -> Vec<Step> {
     steps
 }
 
-/// The event that set a server's election timer last. One that starts sets it without a word.
+/// Returns the last event that reset the election timer of `server`. A restart does so without
+/// setting the `TIMER` flag.
 fn timer_set(run: &Run, before: u64, server: ServerId) -> Option<u64> {
     let lane = lane_of(server);
     let timer = |brief: &Brief| brief.marks.has(Marks::TIMER) && brief.lane() == Some(lane);
@@ -195,7 +195,8 @@ fn timer_set(run: &Run, before: u64, server: ServerId) -> Option<u64> {
     set.max(last_start(run, before, server).map(|start| start.up))
 }
 
-/// The election before ended without a winner: it began here, and this refused.
+/// Explains why the previous election had no winner: its start, the last refusal and the last lost
+/// message.
 fn election_before(run: &Run, event: &Event, server: ServerId) -> Vec<Step> {
     let lane = lane_of(server);
     let began = |brief: &Brief| brief.marks.has(Marks::ELECTION) && brief.lane() == Some(lane);
@@ -217,7 +218,7 @@ fn election_before(run: &Run, event: &Event, server: ServerId) -> Vec<Step> {
     steps
 }
 
-/// What made a voter say no.
+/// Returns the earlier event that led `voter` to refuse its vote.
 fn refusal(run: &Run, event: &Event, voter: ServerId, reason: &VoteRefusal) -> Vec<Step> {
     let lane = lane_of(voter);
     let at_voter = |marks: Marks| {

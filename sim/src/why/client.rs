@@ -1,4 +1,4 @@
-//! What a client waits for, and why what it read is old.
+//! Explains why a client is still waiting and why a read returned stale data.
 
 use raftworks_core::{Index, ReadStatus, ServerId};
 
@@ -12,40 +12,40 @@ use crate::outline::{Marks, What};
 use crate::run::Run;
 use crate::world::World;
 
-/// Whether the last thing that a client got was the answer to a read.
+/// Returns whether the client's last completed operation was a read.
 pub(super) fn read_something(client: &Client) -> bool {
     matches!(client.last_completed(), Some((Invocation::Read { .. }, _)))
 }
 
-/// Where a client's request is.
+/// The location of a client's pending request.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Whereabouts {
-    /// A server has it in its log, as this entry.
+    /// The request is in a server's log.
     InLog {
-        /// The server.
+        /// The server that holds the request.
         server: ServerId,
-        /// The entry.
+        /// Log index of the request.
         index: Index,
     },
-    /// A server holds the read until it may answer.
+    /// The request is a read that a server cannot serve yet.
     Read {
-        /// The server.
+        /// The server that holds the read.
         server: ServerId,
-        /// What the read waits for there.
+        /// The condition that the read is waiting for.
         status: ReadStatus,
     },
-    /// It, or its answer, is on its way.
+    /// The request or its response is in flight.
     Travelling,
-    /// No server knows of it: the request or its answer got lost, or the server that was
-    /// asked has crashed since.
+    /// No server has the request. It or its response was lost, or the server that received it has
+    /// crashed.
     Nowhere,
 }
 
-/// Where the request is that a client has waited for the longest; nothing while it waits
-/// for none.
+/// Locates the client's oldest pending request. Returns `None` if it has none.
 pub fn whereabouts(world: &World, client: &Client) -> Option<Whereabouts> {
     let (id, sequence) = (client.id(), client.current()?.invocation.sequence());
-    // Of several that have it, the one of the highest term can do the most for it.
+    // If several servers hold the request, the one with the highest term is most likely to complete
+    // it.
     let mut hosts: Vec<&Host> = world.hosts().iter().filter(|host| host.is_up()).collect();
     hosts.sort_by_key(|host| std::cmp::Reverse(host.node().term()));
     let held = hosts.iter().find_map(|host| {
@@ -75,7 +75,7 @@ pub fn whereabouts(world: &World, client: &Client) -> Option<Whereabouts> {
         .or(Some(Whereabouts::Nowhere))
 }
 
-/// Why a client is still waiting.
+/// Explains why client `id` has no response yet.
 pub(super) fn waiting(run: &Run, id: ClientId) -> Vec<Step> {
     let world = run.world();
     let client = world.clients().get(id.0 as usize);
@@ -140,7 +140,7 @@ pub(super) fn waiting(run: &Run, id: ClientId) -> Vec<Step> {
     steps
 }
 
-/// That the server which was asked last said no.
+/// Returns the refusal of the client's last delivered request, if the server refused it.
 fn refused(run: &Run, id: ClientId, lane: usize) -> Option<Step> {
     let asked = last_before(run, run.moment(), |brief| {
         brief.what == What::Delivered && brief.other() == Some(lane)
@@ -178,8 +178,8 @@ fn read(run: &Run, server: ServerId, status: &ReadStatus) -> Vec<Step> {
     }
 }
 
-/// Why what a client read is old: what the answering server had applied, and
-/// what was committed by then.
+/// Explains a stale read by comparing the responding server's applied index with the highest commit
+/// index at the time of the response.
 pub(super) fn stale(run: &Run, id: ClientId) -> Vec<Step> {
     let world = run.world();
     let Some(client) = world.clients().get(id.0 as usize) else {

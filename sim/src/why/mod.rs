@@ -1,9 +1,9 @@
-//! Why? For an event, a state, an entry or a silence: the chain of causes back
-//! to what started it, step by step, as data. Who asks puts it into words.
+//! Causal explanations for "why?" questions about a run, such as why an election started or why an
+//! entry is not committed.
 //!
-//! This file owns the questions and the answers; `chain` follows events back to
-//! their causes, `quorum` says which servers are missing and why, `client` what
-//! a client waits for.
+//! [`explain`] answers a [`CausalQuery`] with a list of facts that lead from the effect back to its
+//! causes. The facts are structured data, which the caller renders as text. The run must have its
+//! event index enabled.
 
 mod chain;
 mod client;
@@ -20,190 +20,193 @@ pub use crate::outlook::Obstacle;
 use crate::outlook::{Outlook, Standing};
 use crate::run::Run;
 
-/// The most steps of an answer.
+/// Maximum number of steps in an explanation.
 pub const MOST_STEPS: usize = 16;
 
-/// What can be asked at a moment.
+/// A "why?" question about a run at its playhead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Question {
-    /// Why did this event happen?
+    /// Why did the event with this index happen?
     Event(u64),
     /// Why did this server start an election?
     Election(ServerId),
-    /// Why did it refuse, the last time that it did?
+    /// Why did this server make its most recent refusal?
     Refusal(ServerId),
     /// Why did this candidate not win?
     NotElected(ServerId),
-    /// Why does this server not lead any more?
+    /// Why did this server step down?
     SteppedDown(ServerId),
-    /// Why were entries of this server overwritten?
+    /// Why were entries in this server's log overwritten?
     Overwritten(ServerId),
     /// Why is this server down?
     Down(ServerId),
-    /// Why is this entry committed, or not?
+    /// Why is the entry at this index committed, or not committed?
     Entry(Index),
     /// Why is this client still waiting?
     Waiting(ClientId),
-    /// Why is what this client read so old?
+    /// Why was this client's last read stale?
     Stale(ClientId),
-    /// Why does nothing happen?
+    /// Why is the cluster not making progress?
     Silence,
 }
 
-/// One step of an answer: a fact, and the event in which it came about.
+/// One step of an explanation: a fact and the event that established it.
 #[derive(Clone, Debug)]
 pub struct Step {
-    /// The event, when there is one to go to.
+    /// Index of the related event, if there is one.
     pub event: Option<u64>,
-    /// What is so.
+    /// The fact that this step states.
     pub fact: Fact,
 }
 
-/// What is so, or what happened.
+/// A statement about a run's state or history.
 #[derive(Clone, Debug)]
 pub enum Fact {
-    /// This happened.
+    /// An event occurred.
     Happened(Box<Event>),
-    /// Nothing was heard from a leader for an election timeout (§5.2).
+    /// A server did not hear from a leader for an election timeout (§5.2).
     HeardNothing {
-        /// Who waited.
+        /// The server that timed out.
         server: ServerId,
-        /// Since when.
+        /// Time at which its election timer was last reset.
         since: Time,
     },
-    /// A majority, or what takes its place, has it or lacks it.
+    /// The progress toward a quorum.
     Quorum {
-        /// What it is needed for.
+        /// The purpose of the quorum.
         need: Need,
-        /// Those that count already.
+        /// Voters that already count toward it.
         have: Vec<ServerId>,
-        /// Those that are missing.
+        /// Voters that do not.
         missing: Vec<ServerId>,
-        /// How many voters it takes.
+        /// The quorum size.
         needed: usize,
     },
-    /// A server cannot contribute, for this reason.
+    /// A server does not count toward a quorum.
     Missing {
-        /// The server.
+        /// The missing server.
         server: ServerId,
-        /// Why.
+        /// The reason that it does not count.
         obstacle: Obstacle,
     },
-    /// A majority has the entry, but counting proves nothing for it (§5.4.2).
+    /// A majority stores the entry, but it is from an earlier term and cannot be committed by
+    /// counting replicas (§5.4.2).
     OldTerm {
-        /// The entry.
+        /// Index of the entry.
         index: Index,
-        /// Its term.
+        /// Term of the entry.
         term: Term,
-        /// The first entry of the leader's own term, which decides it.
+        /// Index of the first entry of the leader's own term. Committing it also commits this
+        /// entry.
         waits_for: Index,
     },
     /// The entry is committed.
     Committed {
-        /// The entry.
+        /// Index of the entry.
         index: Index,
     },
-    /// No log that counts has the entry.
+    /// The leader's log does not contain the entry.
     NoSuchEntry {
-        /// The entry.
+        /// Index of the entry.
         index: Index,
     },
-    /// There is a leader, and it reaches a quorum.
+    /// The cluster has a leader that reaches a quorum.
     Works {
         /// The leader.
         leader: ServerId,
     },
-    /// Nobody leads.
+    /// There is no leader.
     NoLeader,
     /// No server could win an election.
     NobodyCanWin,
-    /// This server would have the best chance, and starts no elections.
+    /// This server is the best placed to win, but is not allowed to start elections.
     MayNotLead(ServerId),
-    /// This server is the next to start an election, and could win it.
+    /// A server that could win an election is about to time out.
     ElectionComes {
-        /// Who.
+        /// The first such server to time out.
         server: ServerId,
-        /// When.
+        /// Its election deadline.
         at: Time,
     },
-    /// This server has entries that the candidate lacks (§5.4.1).
+    /// A voter's log is more up to date than the candidate's (§5.4.1).
     LogBehind {
         /// The candidate.
         candidate: ServerId,
-        /// The server.
+        /// The voter that would refuse.
         voter: ServerId,
     },
-    /// What a client waits for.
+    /// A client has a pending request.
     Asked {
-        /// The client.
+        /// The waiting client.
         client: ClientId,
-        /// Whom it asked last.
+        /// The server that it last sent the request to.
         server: ServerId,
-        /// Since when it waits.
+        /// Time of the first attempt.
         since: Time,
-        /// How often it asked.
+        /// Number of attempts so far.
         attempts: u32,
     },
-    /// The server has it in its log as this entry.
+    /// The request is in a server's log.
     InLog {
-        /// The server.
+        /// The server that holds the request.
         server: ServerId,
-        /// The entry.
+        /// Log index of the request.
         index: Index,
     },
-    /// A read waits for a quorum to confirm the leader (dissertation 6.4).
+    /// A read is waiting for a quorum to confirm the leader (dissertation §6.4).
     ReadWaits {
-        /// The server.
+        /// The server that holds the read.
         server: ServerId,
     },
-    /// A client gets its answer when the state machine is so far.
+    /// The response is waiting for the state machine to catch up.
     WaitsToApply {
-        /// The server.
+        /// The server that will respond.
         server: ServerId,
-        /// What it must have applied.
+        /// The index that it must apply first.
         index: Index,
-        /// What it has applied.
+        /// Its last applied index.
         applied: Index,
     },
-    /// The request or its answer is still on its way.
+    /// The request or its response is in flight.
     StillTravelling,
-    /// The server knows nothing of it: the request or the answer got lost. The
-    /// client asks again when it loses its patience.
+    /// The client will retry when its request times out, for example because the request or the
+    /// response was lost.
     AsksAgain {
-        /// When.
+        /// Time of the retry.
         at: Time,
     },
-    /// What a read saw, and what was committed when it was answered.
+    /// The state that a read observed, compared with what was committed when it completed.
     ReadSaw {
-        /// The server that answered had applied this.
+        /// Last applied index of the responding server.
         applied: Index,
-        /// This was committed somewhere.
+        /// Highest commit index on any server.
         committed: Index,
-        /// Whether nothing made the answer current.
+        /// Whether the read used the `stale` mode, which skips the leadership check.
         unconfirmed: bool,
     },
-    /// Any one of these would restore it.
+    /// Repairing enough of these servers would restore the quorum.
     Remedy {
-        /// Servers that would have to come back, or be reached.
+        /// Servers that are faulty or unreachable.
         servers: Vec<ServerId>,
-        /// How many of them it takes.
+        /// Number of them that must be repaired.
         enough: usize,
     },
 }
 
-/// What a quorum is needed for.
+/// The purpose for which a quorum is needed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Need {
-    /// To elect this server.
+    /// Electing this server.
     Elect(ServerId),
-    /// To commit this entry.
+    /// Committing the entry at this index.
     Commit(Index),
-    /// To commit anything, by this leader.
+    /// Letting this leader commit any entry.
     Lead(ServerId),
 }
 
-/// The answer at the run's playhead, the question's own matter first. Empty when
-/// there is nothing to answer. The run must keep an outline.
+/// Answers `query` at the run's playhead, starting with the effect and continuing with its causes.
+///
+/// Returns an empty list if there is nothing to explain. `run` must have its event index enabled.
 pub fn ask(run: &Run, question: Question) -> Vec<Step> {
     let mut steps = match question {
         Question::Event(number) => chain::of_event(run, number),
@@ -225,8 +228,8 @@ pub fn ask(run: &Run, question: Question) -> Vec<Step> {
     steps
 }
 
-/// What can be asked about the whole cluster, what matters most first: why nothing is
-/// committed, who waits, and then the latest event.
+/// Returns the queries that apply to the whole cluster, most relevant first: unavailability, the
+/// user's pending request, the first uncommitted entry, the latest event, and then other clients.
 pub fn about_cluster(run: &Run) -> Vec<Question> {
     let world = run.world();
     let last = run.moment().checked_sub(1).map(Question::Event);
@@ -235,7 +238,7 @@ pub fn about_cluster(run: &Run) -> Vec<Question> {
     let waiting = world.clients().iter();
     let waiting = waiting.filter(|client| client.current().is_some());
     let waiting = waiting.map(|client| Question::Waiting(client.id()));
-    // Clients that act by themselves nearly always wait for something.
+    // Workload clients almost always have a pending request, so they rank low.
     let (yours, others): (Vec<Question>, Vec<Question>) =
         waiting.partition(|question| *question == Question::Waiting(ClientId::READER));
     let silence = Some(Question::Silence);
@@ -249,13 +252,15 @@ pub fn about_cluster(run: &Run) -> Vec<Question> {
     state.chain(others).chain(works).collect()
 }
 
-/// Whether a leader commits what clients write.
+/// Returns whether the cluster can commit writes.
 fn serves(run: &Run) -> bool {
     matches!(Outlook::new(run.world()).standing(), Standing::Serves(_))
 }
 
-/// The highest entry that anybody ever knew to be committed. Servers that start have
-/// forgotten it (Figure 2, volatile state), and it stays so all the same.
+/// Returns the highest index committed up to the playhead.
+///
+/// The commit index is volatile (Figure 2) and is lost on restart, so this also consults the commit
+/// history.
 fn committed(run: &Run) -> Index {
     let hosts = run.world().hosts().iter();
     let known = hosts.map(|host| host.node().commit_index()).max();
@@ -269,14 +274,14 @@ fn committed(run: &Run) -> Index {
         .unwrap_or_default()
 }
 
-/// The first entry of a server that is not committed.
+/// Returns the index of the first uncommitted entry in the log of `host`.
 fn open_entry(run: &Run, host: &Host) -> Option<Index> {
     let next = committed(run).next();
     (next <= host.node().log().last().index).then_some(next)
 }
 
-/// What can be asked about a server, what matters most first: what it is now, and then
-/// what happened to it since it started, the latest first.
+/// Returns the queries that apply to server `id`, most relevant first: its current state, then the
+/// events since its last restart, newest first.
 pub fn about_server(run: &Run, id: ServerId) -> Vec<Question> {
     let Some(host) = run.world().host(id) else {
         return Vec::new();
@@ -303,14 +308,14 @@ pub fn about_server(run: &Run, id: ServerId) -> Vec<Question> {
     ];
     let happened = |(marks, question)| Some((last_marked(run, id, marks)?, question));
     let mut past: Vec<(u64, Question)> = marked.into_iter().filter_map(happened).collect();
-    // Of a leader, why it leads matters most.
+    // For a leader, the election that it won comes first.
     let leads = |question: &Question| host.leads() && matches!(question, Question::Election(_));
     past.sort_by_key(|(number, question)| (!leads(question), std::cmp::Reverse(*number)));
     let past = past.into_iter().map(|(_, question)| question);
     now.chain(leaders).chain(past).chain(others).collect()
 }
 
-/// What can be asked about a client.
+/// Returns the queries that apply to client `id`.
 pub fn about_client(run: &Run, id: ClientId) -> Vec<Question> {
     let Some(client) = run.world().clients().get(id.0 as usize) else {
         return Vec::new();
@@ -330,8 +335,8 @@ fn of_last(run: &Run, server: ServerId, marks: Marks) -> Vec<Step> {
     last.map_or_else(Vec::new, |number| chain::of_event(run, number))
 }
 
-/// The last event before the playhead with one of these marks, at this server, since it
-/// started.
+/// Returns the last event before the playhead at `server` that has any of `flags`. Ignores events
+/// before the server's last crash.
 fn last_marked(run: &Run, server: ServerId, marks: Marks) -> Option<u64> {
     let last = last_before(run, run.moment(), |brief| {
         brief.marks.has(marks) && brief.lane() == Some(lane_of(server))
@@ -340,16 +345,16 @@ fn last_marked(run: &Run, server: ServerId, marks: Marks) -> Option<u64> {
     last.filter(|&last| start.is_none_or(|start| last > start.down))
 }
 
-/// A server crashed and came back.
+/// A server's crash and subsequent restart.
 #[derive(Clone, Copy)]
 struct Start {
-    /// The event in which it went down.
+    /// Index of the event in which the server went down.
     down: u64,
-    /// The one in which it started again; the same while it has not.
+    /// Index of the event in which it restarted. Equal to `down` if it is still down.
     up: u64,
 }
 
-/// The last time before an event that a server started again, or went down.
+/// Returns the most recent downtime of `server` that began before event `before`.
 fn last_start(run: &Run, before: u64, server: ServerId) -> Option<Start> {
     let turns = run.outline()?.turns();
     let mut up = None;
@@ -365,14 +370,15 @@ fn last_start(run: &Run, before: u64, server: ServerId) -> Option<Start> {
     None
 }
 
-/// The last event before this one for which this is so.
+/// Returns the last event before `before` that satisfies `predicate`.
 fn last_before(run: &Run, before: u64, is_it: impl Fn(&Brief) -> bool) -> Option<u64> {
     let briefs = run.outline()?.briefs();
     let mut earlier = (0..before).rev();
     earlier.find(|&number| briefs.get(number as usize).is_some_and(&is_it))
 }
 
-/// The last thing of this kind that was done to this server, or to links.
+/// Returns the last action tagged `tag` before event `before` that targeted `server`, or any target
+/// if `server` is `None`.
 fn last_done(run: &Run, before: u64, what: What, server: Option<ServerId>) -> Option<u64> {
     last_before(run, before, |brief| {
         let lane = server.map(lane_of);
@@ -396,7 +402,7 @@ fn happened(run: &Run, number: u64) -> Option<Step> {
     Some(step(Some(number), Fact::Happened(Box::new(event))))
 }
 
-/// How an entry stands on the server that leads.
+/// Returns the commit status of the entry at `index` on `leader`.
 fn status(run: &Run, leader: ServerId, index: Index) -> Option<CommitStatus> {
     Some(run.world().host(leader)?.node().commit_status(index))
 }

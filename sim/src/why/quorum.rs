@@ -1,5 +1,5 @@
-//! Which quorum is missing, who is missing in it and why, and what would restore
-//! it.
+//! Explains a missing quorum: which servers do not count toward it, why, and which repairs would
+//! restore it.
 
 use raftworks_core::{CommitStatus, Index, Mode, ServerId};
 
@@ -14,7 +14,7 @@ use crate::outlook::{Outlook, Service, Standing};
 use crate::run::Run;
 use crate::world::World;
 
-/// Why an entry is committed, or not.
+/// Explains why the entry at `index` is or is not committed.
 pub(super) fn entry(run: &Run, index: Index) -> Vec<Step> {
     if index <= super::committed(run) {
         return committed(run, index);
@@ -47,16 +47,16 @@ pub(super) fn entry(run: &Run, index: Index) -> Vec<Step> {
     }
 }
 
-/// How many voters commit an entry. While a configuration is joint, this is what
-/// the new one needs.
+/// Returns the commit quorum size. During joint consensus, this is the size for the new
+/// configuration.
 fn needed_to_commit(run: &Run, leader: ServerId) -> usize {
     let host = run.world().host(leader);
     let members = host.and_then(|host| host.node().configuration().members());
     members.map_or(0, |members| members.quorums().commit)
 }
 
-/// The event that committed an entry, and how it came about. The commits of a run only
-/// go up, so that it is found by halving.
+/// Returns the event that committed the entry at `index`, followed by its causes. Commit indexes
+/// only increase over a run, so a binary search finds it.
 fn committed(run: &Run, index: Index) -> Vec<Step> {
     let commits = run.outline().map(|outline| outline.pulse().commits());
     let commit = commits.and_then(|commits| {
@@ -72,7 +72,7 @@ fn committed(run: &Run, index: Index) -> Vec<Step> {
     steps
 }
 
-/// Why a candidate has not won.
+/// Explains why candidate `id` has not won its election.
 pub(super) fn not_elected(run: &Run, id: ServerId) -> Vec<Step> {
     let Some(server) = run.world().host(id).map(Host::node) else {
         return Vec::new();
@@ -114,7 +114,7 @@ pub(super) fn not_elected(run: &Run, id: ServerId) -> Vec<Step> {
     steps
 }
 
-/// Why nothing happens: which quorum is missing, and what would restore it.
+/// Explains why the cluster is not making progress and which repairs would help.
 pub(super) fn silence(run: &Run) -> Vec<Step> {
     let world = run.world();
     let outlook = Outlook::new(world);
@@ -170,7 +170,7 @@ pub(super) fn silence(run: &Run) -> Vec<Step> {
     steps
 }
 
-/// Why a leader commits nothing.
+/// Explains why `leader` cannot commit.
 fn without_quorum(run: &Run, outlook: Outlook<'_>, leader: ServerId) -> Vec<Step> {
     let Some(host) = run.world().host(leader) else {
         return Vec::new();
@@ -179,7 +179,7 @@ fn without_quorum(run: &Run, outlook: Outlook<'_>, leader: ServerId) -> Vec<Step
     let configuration = host.node().configuration();
     let missing = configuration.missing(stores);
     if missing.is_empty() {
-        // The others would do: it is the leader itself that stands still.
+        // A quorum is reachable, so the leader itself must be blocked.
         return vec![obstacle(run, leader, leader)];
     }
     let voters = configuration.voters().iter().copied();
@@ -188,7 +188,7 @@ fn without_quorum(run: &Run, outlook: Outlook<'_>, leader: ServerId) -> Vec<Step
     lacking(run, leader, Need::Lead(leader), (have, missing), needed)
 }
 
-/// A quorum that is not there: who has it, who lacks it and why, what would help.
+/// Describes an incomplete quorum: its members, the obstacle for each missing server, and a remedy.
 fn lacking(
     run: &Run,
     from: ServerId,
@@ -225,7 +225,7 @@ fn remedy(servers: Vec<ServerId>, enough: usize) -> Step {
 }
 
 impl Fact {
-    /// Whether it will pass by itself.
+    /// Returns whether this is an obstacle that clears without intervention.
     fn is_only_a_matter_of_time(&self) -> bool {
         let passes = [
             Obstacle::Writing,
@@ -237,7 +237,7 @@ impl Fact {
     }
 }
 
-/// Why a server contributes nothing to what another one wants.
+/// Explains why `server` does not count toward the quorum of `from`.
 pub(super) fn obstacle(run: &Run, from: ServerId, server: ServerId) -> Step {
     let world = run.world();
     let done = |what, who| last_done(run, run.moment(), what, who);
@@ -253,7 +253,7 @@ pub(super) fn obstacle(run: &Run, from: ServerId, server: ServerId) -> Step {
     step(event, Fact::Missing { server, obstacle })
 }
 
-/// Both run and can talk: what is under way between them?
+/// Returns the transient reason for a delay between two servers that are running and connected.
 fn patience(world: &World, from: ServerId, host: &Host) -> Obstacle {
     let leader = world.host(from).map(Host::node);
     let progress = leader.and_then(|leader| leader.follower(host.id()));

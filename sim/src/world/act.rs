@@ -1,4 +1,8 @@
-//! What readers and scenarios do to the cluster.
+//! Execution of actions.
+//!
+//! An action runs in two phases: its selectors are resolved to server IDs, and then it is applied
+//! to those servers. Helpers that return `bool` report whether they changed anything, so that an
+//! action without effect is recorded as skipped.
 
 use raftworks_core::{HardState, ServerId, Time};
 
@@ -11,12 +15,12 @@ use crate::link::Link;
 use crate::node::{NodeInput, NodeReply};
 use crate::settings::MemberSettings;
 
-/// Servers, as the selectors of an action meant them.
+/// The servers that an action's selectors resolved to, one group per selector.
 type Groups = Vec<Vec<ServerId>>;
 
 impl World {
-    /// Does something to the cluster. What cannot be done is recorded as
-    /// skipped and changes nothing.
+    /// Performs an action and records it in the current event. An action that cannot be performed
+    /// is recorded as skipped and has no effect.
     pub(super) fn perform_action(&mut self, action: Action, author: Author) {
         let (groups, skipped) = match self.resolve_action(&action) {
             Ok(groups) => {
@@ -75,14 +79,15 @@ impl World {
         }
     }
 
-    /// All of them have to be there.
+    /// Checks that every voter and learner in `members` has a host.
     fn known(&self, members: &MemberSettings) -> Result<(), Skipped> {
         let mut all = members.voters.iter().chain(&members.learners);
         let unknown = all.find(|id| self.host(**id).is_none());
         unknown.map_or(Ok(()), |id| Err(Skipped::NoSuchServer(*id)))
     }
 
-    /// Who comes or goes: members change one by one.
+    /// Resolves the target of a single-server membership change, which must match exactly one
+    /// server.
     fn member(&self, who: &Selector) -> Result<Vec<ServerId>, Skipped> {
         let servers = self.somebody(who)?;
         if servers.len() > 1 {
@@ -213,7 +218,7 @@ impl World {
         host.store = crate::store::Store::default();
         host.waiting.clear();
         host.reading.clear();
-        // What waited at its door finds nobody there.
+        // Buffered messages are released below and lost, because the receiver is down.
         host.busy_until = now;
         let backlog = std::mem::take(&mut host.backlog);
         if forgot {
@@ -233,7 +238,8 @@ impl World {
         host.incarnation += 1;
         self.start_from_disk(place);
         if !self.settings.options.rules.never_any() {
-            // One that takes its log for committed applies it before it hears of any leader.
+            // With rules disabled, a server may treat its whole log as committed and apply it
+            // before hearing from a leader.
             self.drain_outputs(place);
         }
         true
@@ -281,7 +287,7 @@ impl World {
         news
     }
 
-    /// Messages that waited at a door are handled now.
+    /// Schedules the messages buffered during a pause for immediate delivery.
     fn release_backlog(&mut self, backlog: Vec<u32>, now: Time) {
         for slot in backlog {
             if let Some(flight) = self.queue.get_mut(slot) {
@@ -299,7 +305,7 @@ impl World {
         self.drive(place, input) == NodeReply::Accepted
     }
 
-    /// Cuts these servers off from all others, whose links stay as they are.
+    /// Cuts all links between `servers` and the other servers, leaving other links unchanged.
     fn isolate(&mut self, servers: &[ServerId]) -> Result<(), Skipped> {
         let ids = self.hosts.iter().map(|host| host.id);
         let others: Vec<ServerId> = ids.filter(|id| !servers.contains(id)).collect();
@@ -378,8 +384,8 @@ impl World {
         }
     }
 
-    /// A held message goes on from where it is. The link decides anew whether
-    /// it gets through: it may have been cut or restored in the meantime.
+    /// Releases a held message, which continues from where it stopped. Its outcome is updated,
+    /// because the link may have been cut or restored in the meantime.
     pub(super) fn release_message(&mut self, slot: u32) -> bool {
         let now = self.now;
         let Some(flight) = self.queue.get(slot) else {

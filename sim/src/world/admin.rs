@@ -1,5 +1,5 @@
-//! What an administrator asks servers for: another leader, other members, a
-//! snapshot, other options.
+//! Administrative actions: leadership transfer, membership changes, snapshots and changes to
+//! settings.
 
 use std::sync::Arc;
 
@@ -18,14 +18,14 @@ impl World {
         let [targets, asked] = groups else {
             return Err(Skipped::NothingToDo);
         };
-        // Of several, the first one that is not the one that is asked.
+        // Transfer to the first target other than the server that receives the request.
         let by = self.running(asked)?;
         let id = self.hosts[by].id;
         let target = targets.iter().copied().find(|&target| target != id);
         let target = match target {
             Some(target) => target,
             None if self.hosts[by].leads() => return Err(Skipped::NothingToDo),
-            // Whoever does not lead says so.
+            // Let the server itself report that it is not the leader.
             None => id,
         };
         self.run_operator_request(by, NodeInput::TransferLeadership(target))
@@ -44,7 +44,7 @@ impl World {
         self.run_operator_request(by, NodeInput::ChangeMembership(change))
     }
 
-    /// A server is stopped and starts again with these members, whoever else there was.
+    /// Crashes a server and restarts it with `members` as its configuration, bypassing consensus.
     pub(super) fn force_members(
         &mut self,
         members: &MemberSettings,
@@ -61,7 +61,8 @@ impl World {
         if self.hosts[place].disk.is_rotten() {
             return Err(Skipped::Unreadable(id));
         }
-        // Its log will be the newest: nobody else could be elected.
+        // This server will have the most up-to-date log, so no other could be elected. It must
+        // therefore be eligible itself.
         let server = &self.hosts[place].node;
         let leads = members.voters().contains(&id) && !members.witnesses().contains(&id);
         if !leads || !server.has_commands() || !server.config().campaigns {
@@ -70,8 +71,8 @@ impl World {
             )));
         }
         let force = |disk: &Disk| disk.saved().force_members(&founders, members.clone());
-        // What is refused must not stop it. A crash may make the disk forget, and with less on
-        // it no more is refused.
+        // Validate first, so that a refused request does not crash the server. The crash can only
+        // remove data from the disk, which cannot cause a new refusal.
         force(&self.hosts[place].disk).map_err(refused)?;
         self.crash(place);
         let disk = &mut self.hosts[place].disk;
@@ -84,7 +85,7 @@ impl World {
             compact: write.compact,
             done_at: self.now,
             entries: vec![entry],
-            // No leader made it, and it counts towards no quorum.
+            // No leader created this entry, so the write counts toward no quorum.
             term: Term(0),
             asked_in: self.event.number,
         });
@@ -99,12 +100,12 @@ impl World {
         if !running(&self.hosts[place]) || !self.take_snapshot(place) {
             return false;
         }
-        // What it asks its disk for.
+        // Poll the server for the disk write that records the snapshot.
         self.drain_outputs(place);
         true
     }
 
-    /// Whoever leads lets these servers count again.
+    /// Tells the leader to count `servers` toward quorums again.
     pub(super) fn readmit(&mut self, servers: &[ServerId]) -> Result<(), Skipped> {
         let leader = self.leader();
         let leader = leader.ok_or(Skipped::Nobody(Selector::Leader))?;
@@ -114,7 +115,8 @@ impl World {
         )
     }
 
-    /// Changes an option everywhere, also on servers that are down.
+    /// Applies a setting to all servers, including crashed ones. Changes nothing if any server's
+    /// resulting settings would be invalid.
     pub(super) fn switch(&mut self, setting: Setting) -> Result<(), Skipped> {
         let mut settings = (*self.settings).clone();
         settings.set(setting);
@@ -145,7 +147,7 @@ impl World {
         }
     }
 
-    /// The first of these that runs.
+    /// Returns the host index of the first of `servers` that is up and not paused.
     fn running(&self, servers: &[ServerId]) -> Result<usize, Skipped> {
         let mut places = servers.iter().map(|&id| World::place_of(id));
         let runs = |place: &usize| self.hosts[*place].up && !self.hosts[*place].paused;

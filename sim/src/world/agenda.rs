@@ -1,31 +1,30 @@
-//! When each server and client is due next, as one number each: choosing the
-//! next event looks at these and at no server.
+//! A cache of each host's and client's next wake-up time.
 //!
-//! The numbers are copies. An event concerns one server or one client, whose
-//! number is renewed after it; an action may concern any, and renews all.
+//! Each timer is stored as a single integer, so the scheduler finds the earliest one without
+//! inspecting any server. An ordinary event affects one host or client, and only that timer is
+//! refreshed. An action can affect any of them, so it refreshes all.
 
 use raftworks_core::Time;
 
 use crate::client::Client;
 use crate::host::{Due, Host};
 
-/// Nothing is due.
+/// The key of a host or client that has no timer.
 const NEVER: u64 = u64::MAX;
 
-/// What is due, and when.
+/// The next timer of every host and client, with the earliest of each cached.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Agenda {
-    /// Twice the time, and one more for a deadline: at one instant, writes come
-    /// first.
+    /// One key per host: twice the time, plus one for a deadline, so that writes win ties.
     hosts: Vec<u64>,
-    /// The lowest of them, and its place.
+    /// The minimum key in `hosts` and its index.
     first_host: Option<(u64, usize)>,
     clients: Vec<u64>,
     first_client: Option<(u64, usize)>,
 }
 
 impl Agenda {
-    /// Renews everything.
+    /// Recomputes all timers.
     pub(super) fn renew(&mut self, hosts: &[Host], clients: &[Client]) {
         self.hosts.clear();
         self.hosts.extend(hosts.iter().map(of_host));
@@ -45,8 +44,8 @@ impl Agenda {
         self.first_client = renewed(self.first_client, &self.clients, place);
     }
 
-    /// The first server that is due: of several at one instant, the one with the
-    /// lowest place.
+    /// Returns the time, kind and host index of the earliest host timer. The lowest index wins a
+    /// tie.
     #[inline]
     pub(super) fn first_host(&self) -> Option<(Time, Due, usize)> {
         let (number, place) = self.first_host?;
@@ -58,7 +57,7 @@ impl Agenda {
         Some((Time(number / 2), due, place))
     }
 
-    /// The first client that is due.
+    /// Returns the time and client index of the earliest client timer.
     #[inline]
     pub(super) fn first_client(&self) -> Option<(Time, usize)> {
         self.first_client
@@ -66,7 +65,7 @@ impl Agenda {
     }
 }
 
-/// The lowest number, and its place.
+/// Returns the minimum key and its index, or `None` if no timer is set.
 #[inline]
 fn first(numbers: &[u64]) -> Option<(u64, usize)> {
     let mut best = (NEVER, 0);
@@ -78,8 +77,8 @@ fn first(numbers: &[u64]) -> Option<(u64, usize)> {
     (best.0 != NEVER).then_some(best)
 }
 
-/// The same when only the number at this place may have changed: mostly another one
-/// is the lowest, and stays it.
+/// Updates the minimum after the key at `index` changed. Rescans only if that key was the minimum
+/// or there was none.
 #[inline]
 fn renewed(lowest: Option<(u64, usize)>, numbers: &[u64], place: usize) -> Option<(u64, usize)> {
     let own = (numbers[place], place);

@@ -1,4 +1,9 @@
-//! What an attacker does on the links between servers, and what protects them.
+//! The network attacker and the transport security that defends against it.
+//!
+//! When a server sends a message, the message is sealed and then passes any tap on its link, where
+//! the attacker can capture or alter it. On arrival, the receiver checks the seal and its rate
+//! limit. Cryptography is modeled rather than computed: a [`Seal`] records what a real MAC or
+//! signature would prove.
 
 use std::collections::BTreeMap;
 
@@ -18,54 +23,56 @@ use crate::proof::{Proof, Statements};
 use crate::protection::{Door, Keys, Protection, Seal};
 use crate::settings::Limit;
 
-/// Where an attacker's messages begin to count, so that those of servers keep their names.
+/// The first sequence number for injected messages. A separate range keeps the IDs of genuine
+/// messages stable.
 const FIRST_FORGED: u32 = 1_000_001;
 
-/// One direction of a link between two servers.
+/// The sender and receiver of a directed link between servers.
 type Ends = (ServerId, ServerId);
 
-/// Everything about the links that is no matter of speed and loss.
+/// The security state of the network: keys, handshakes and the attacker.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Wire {
     pub(super) keys: Keys,
     pub(super) handshakes: Handshakes,
-    /// Until which configuration everybody has new keys.
+    /// The index of the last configuration whose commit triggered a key rotation.
     renewed_for: Index,
     taps: BTreeMap<Ends, Tap>,
-    /// Whose keys the attacker has, and since which renewal.
+    /// The servers whose keys were stolen, with the key generation at the time of the theft.
     stolen: BTreeMap<ServerId, u32>,
-    /// How many messages the attacker made.
+    /// The number of messages and membership changes that the attacker has injected.
     made: u32,
-    /// How many commands it read, and how many were hidden from it.
+    /// The number of commands that the attacker has read. `commands_hidden` counts those that were
+    /// encrypted.
     commands_read: u64,
     commands_hidden: u64,
-    /// How many changes of members were refused, since no administrator had signed them.
+    /// The number of membership changes refused for lack of an administrator's signature.
     changes_refused: u64,
     statements: Statements,
 }
 
-/// What the attacker read, and what it changes.
+/// The attacker's state on one directed link: captured messages and tampering rules.
 #[derive(Clone, Debug, Default)]
 struct Tap {
-    /// Whether it is there to read.
+    /// Whether the attacker is eavesdropping, as opposed to only tampering.
     listens: bool,
     read: BTreeMap<MessageKind, Overheard>,
     lies: Vec<(MessageKind, Lie)>,
 }
 
 impl World {
-    /// How many commands an attacker could read so far.
+    /// Returns the number of commands that an eavesdropper has been able to read.
     pub fn commands_read(&self) -> u64 {
         self.wire.as_ref().map_or(0, |wire| wire.commands_read)
     }
 
-    /// How many passed an attacker who could not read them.
+    /// Returns the number of commands that encryption has hidden from an eavesdropper.
     pub fn commands_hidden(&self) -> u64 {
         self.wire.as_ref().map_or(0, |wire| wire.commands_hidden)
     }
 
-    /// How many messages between servers were refused: as forged, as repeated, as too old, as
-    /// too many.
+    /// Returns the number of messages between servers that were rejected, by reason:
+    /// `[forged, replayed, too old, rate-limited]`.
     pub fn refused(&self) -> [u64; 4] {
         let coverage = self.coverage();
         let reasons = [
@@ -81,24 +88,24 @@ impl World {
         })
     }
 
-    /// How many changes of members were refused, since no administrator had signed them.
+    /// Returns the number of membership changes refused for lack of an administrator's signature.
     pub fn changes_refused(&self) -> u64 {
         self.wire.as_ref().map_or(0, |wire| wire.changes_refused)
     }
 
-    /// How often all keys were renewed.
+    /// Returns the number of key rotations so far.
     pub fn key_changes(&self) -> u32 {
         self.wire.as_ref().map_or(0, |wire| wire.keys.renewed)
     }
 
-    /// Whether an attacker made or changed any message.
+    /// Returns whether an attacker has injected a message or is set up to alter messages.
     pub fn is_attacked(&self) -> bool {
         let lies = |wire: &Wire| wire.taps.values().any(|tap| !tap.lies.is_empty());
         let wire = self.wire.as_ref();
         wire.is_some_and(|wire| wire.made > 0 || lies(wire))
     }
 
-    /// Who signed two things that cannot both be true.
+    /// Returns the proofs of equivocation: pairs of contradictory statements signed by one server.
     pub fn proofs(&self) -> &[Proof] {
         self.wire
             .as_ref()
@@ -198,13 +205,13 @@ impl World {
         Err(Skipped::NotPossible(Hindrance::NoSuchMessage))
     }
 
-    /// Nobody reads or changes anything any more. Says whether somebody did.
+    /// Removes all taps and tampering rules. Returns whether there were any.
     pub(super) fn throw_out(&mut self) -> bool {
         let wire = self.wire.as_mut();
         wire.is_some_and(|wire| !std::mem::take(&mut wire.taps).is_empty())
     }
 
-    /// There are keys from the moment that something is protected.
+    /// Creates the security state if the settings enable protection or a rate limit.
     pub(super) fn look_after_wire(&mut self) {
         let is_limited = self
             .settings
@@ -215,8 +222,8 @@ impl World {
         }
     }
 
-    /// Whoever takes part has new keys with each change of the members; whoever does not
-    /// any more has old ones.
+    /// Rotates the keys if the current event committed a new configuration, so that removed servers
+    /// are left with outdated keys.
     pub(super) fn renew_with_members(&mut self) {
         let committed = self.event.notes.iter().filter_map(|(_, note)| match note {
             Note::ConfigurationCommitted { index } => Some(*index),
@@ -230,8 +237,8 @@ impl World {
         }
     }
 
-    /// A message that has just left is sealed, read and changed, and waits for a key if there
-    /// is none.
+    /// Seals a newly sent message, exposes it to the attacker, and holds it if a key exchange is
+    /// needed.
     pub(super) fn pass_wire(&mut self, slot: u32, copy_of: Option<MessageId>) {
         self.seal_message(slot, copy_of);
         self.wait_for_key(slot);
@@ -284,7 +291,7 @@ impl World {
         }
     }
 
-    /// Why the receiver of a message that arrives does not take it, if it does not.
+    /// Returns the reason why the receiver rejects an arriving message, or `None` if it accepts it.
     #[inline]
     pub(super) fn refuses(&mut self, slot: u32) -> Option<LossReason> {
         self.wire.as_ref()?;
@@ -295,15 +302,15 @@ impl World {
         let protection = self.settings.options.protection;
         let door = Door {
             protection,
-            // A leader that is believed for longer than this keeps others from leading.
+            // Accepting older messages would let delayed heartbeats suppress an election.
             fresh_us: self.settings.election_timeout.min_us / 2,
             most: self.settings.moved_limit(Limit::MessagesPerSecond),
         };
-        // One that waited for a slow server was judged when it came.
+        // A message queued at a slow server was already verified on arrival.
         let flight = self.queue.get(slot).filter(|flight| !flight.waited)?;
         let ends = flight.id.servers()?;
         if matches!(flight.packet, Packet::Key { .. }) {
-            // Nothing is sealed before there is a key.
+            // Key exchange messages are not sealed, because there is no key yet.
             return None;
         }
         let wire = self.wire.as_mut()?;
@@ -318,7 +325,8 @@ impl World {
         reason
     }
 
-    /// What was read last is sent once more: to its receiver, or to somebody else.
+    /// Resends the last captured message of this kind, to its original receiver or to
+    /// `redirect_to`. Returns `false` if none was captured.
     fn replay(&mut self, kind: MessageKind, (from, to): Ends, instead: Option<ServerId>) -> bool {
         let wire = self.wire.as_ref();
         let tap = wire.and_then(|wire| wire.taps.get(&(from, to)));
@@ -376,7 +384,7 @@ impl World {
         };
         let place = self.link_place(from, to);
         if self.links[place].in_flight >= link::CAPACITY {
-            // No line carries more.
+            // The link is full, so the injected message is dropped.
             return true;
         }
         let slot = self.launch_as(place, id, packet, None);
@@ -399,7 +407,8 @@ impl World {
         oldest.is_some_and(|(_, _, slot)| self.release_message(slot))
     }
 
-    /// Those on their way, or held: when they left, their names, their slots.
+    /// Returns the send time, ID and slot of each matching message that is set to arrive. `held`
+    /// selects either held or moving messages.
     fn flights_of(
         &self,
         kind: MessageKind,
@@ -420,7 +429,7 @@ impl World {
 }
 
 impl Wire {
-    /// Whether the attacker has the keys that this server has now.
+    /// Returns whether the attacker has this server's current keys.
     fn has(&self, server: ServerId) -> bool {
         self.stolen.get(&server) == Some(&self.keys.renewed)
     }

@@ -1,5 +1,7 @@
-//! Who stands beside a server, and sees of the others what it sees: clients that stay with
-//! it, and whatever else runs on the same machines, over the same links.
+//! Clients and processes colocated with a server. They share its side of any partition.
+//!
+//! A colocated process, such as a CRDT replica that is being compared with Raft, can also query the
+//! network and disk latencies that it would experience. These queries do not affect the run.
 
 use raftworks_core::{ServerId, Time};
 
@@ -9,18 +11,21 @@ use crate::flight::{Address, Fate, MessageId};
 use crate::link::Travel;
 use crate::lognormal::KnownCurve;
 
-/// Stands where a message of Raft has its kind: no draw for one is that for the other.
+/// Replaces the message kind in RNG keys, so that they never collide with the keys of regular
+/// messages.
 const NO_MESSAGE: u64 = u64::MAX;
 
-/// For so long, a link treats all messages alike where an application runs.
+/// The time window within which a link treats all messages alike while an application runs.
 const SPELL_US: u64 = 10_000;
 
-/// The applications that can run on a cluster twice: with Raft, and beside it without. Delays
-/// and losses are then drawn by link and time, so that both meet the same network.
+/// The applications that can run both with Raft and, for comparison, without it.
+///
+/// While one is selected, latency and loss are keyed by link and time instead of by message, so
+/// that both versions see the same network conditions.
 pub const APPLICATIONS: [&str; 6] = ["cart", "likes", "bank", "seats", "name", "configuration"];
 
 impl World {
-    /// What the delay and the fate of a message are drawn by.
+    /// Returns the RNG key for a message's latency and outcome.
     pub(super) fn travel_key(&self, id: MessageId) -> [u64; 4] {
         match self.settings.application {
             Some(_) => self.key_by_time(id.from, id.to, self.now),
@@ -28,13 +33,14 @@ impl World {
         }
     }
 
-    /// What is drawn by, for any message that leaves on this link at this time.
+    /// Returns the RNG key shared by all messages sent on this link in the time window of `at`.
     fn key_by_time(&self, from: Address, to: Address, at: Time) -> [u64; 4] {
         let ends = (self.end_place(from) as u64) << 32 | self.end_place(to) as u64;
         [ends, NO_MESSAGE, at.0 / SPELL_US, 0]
     }
 
-    /// Whether one of the two is a client beside a server that does not reach the other.
+    /// Returns whether one endpoint is a colocated client whose server's link to or from the other
+    /// endpoint is cut.
     pub(super) fn is_out_of_reach(&self, from: Address, to: Address) -> bool {
         let (client, server, asks) = match (from, to) {
             (Address::Client(client), Address::Server(server)) => (client, server, true),
@@ -50,8 +56,11 @@ impl World {
         link.is_some_and(|link| link.is_cut(self.now))
     }
 
-    /// When a message of another program arrives that leaves at this time, as the links are
-    /// now. `None`: it is lost. What is drawn depends on the link and on the time alone.
+    /// Returns the arrival time of a colocated process's message sent at `at`, or `None` if it
+    /// would not be delivered.
+    ///
+    /// Uses the current state of the links. The random choices depend only on the link and the
+    /// time.
     pub fn arrival(&self, from: Address, to: Address, at: Time, bytes: u64) -> Option<Time> {
         let mut link = self.links.get(self.link_place(from, to))?.clone();
         let key = self.key_by_time(from, to, at);
@@ -60,8 +69,8 @@ impl World {
         arrives.then(|| at.after_us(takes_us))
     }
 
-    /// When a write of another program is on the disk that a server has, if it begins at this
-    /// time.
+    /// Returns the completion time of a colocated process's write to the server's disk, started at
+    /// `at`. Returns `None` if the server is unknown.
     pub fn written(&self, server: ServerId, at: Time) -> Option<Time> {
         let takes = self
             .host(server)?
@@ -74,7 +83,8 @@ impl World {
         Some(at.after_us(takes_us))
     }
 
-    /// A random number below `end`, for another program on this server: the `count`-th.
+    /// Returns the `count`-th random number in `0..end` for a process colocated with `server`.
+    /// Returns 0 if `end` is 0.
     pub fn pick(&self, server: ServerId, count: u64, end: u64) -> u64 {
         let key = [server.0, count, 0, 0];
         self.draw.between(Purpose::Beside, key, 0, end.max(1) - 1)

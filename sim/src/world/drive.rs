@@ -1,5 +1,8 @@
-//! What happens inside a server: deadlines pass and writes finish; what comes out
-//! goes to its disk, to its state machine, or to `network`.
+//! The driver that connects each sans-IO Raft server to its simulated environment.
+//!
+//! After every input, the driver polls the server until it has no more output. It routes writes to
+//! the disk, messages to the network and committed entries to the state machine, and reports each
+//! change to the property checker.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -43,8 +46,8 @@ impl World {
         if server.is_leader() && led != Some(server.term()) {
             self.checks.elected(id, server.term());
         }
-        // Writes come first: then the log is what the checks know, and what is sent
-        // and applied can be compared with it.
+        // The server emits writes first. After them, the checker's copy of the log is current and
+        // can be used to validate sent messages and applied entries.
         let mut compared = false;
         loop {
             let host = &mut self.hosts[place];
@@ -95,8 +98,8 @@ impl World {
         self.hosts[place].node.drain_notes(&mut self.event.notes);
     }
 
-    /// A disk that has very much to do is asked for no more: then the change of the
-    /// log has to be looked for.
+    /// Reports log changes that no write has revealed. A server stops issuing writes while too many
+    /// are pending, so its log can change without one.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn compare_log(&mut self, place: usize, led: Option<Term>) {
         let host = &self.hosts[place];
@@ -117,7 +120,8 @@ impl World {
             .log_found(host.id, term, leads, entries.into_iter());
     }
 
-    /// A server asks its disk to write. `led` is the term that it led before.
+    /// Queues a write on the server's disk. `led_term` is the term in which the server was leader
+    /// before the current input, if any.
     fn begin_write(&mut self, place: usize, write: Write, led: Option<Term>) {
         let host = &mut self.hosts[place];
         let term = host.node.term();
@@ -178,7 +182,8 @@ impl World {
         self.spare_entries.push(write.entries);
     }
 
-    /// The time of a server has come, or that of its state machine.
+    /// Handles a host's deadline: completes the state machine's work if that is due, and otherwise
+    /// fires the server's timer.
     pub(super) fn pass_deadline(&mut self, place: usize) {
         let now = self.now;
         let host = &mut self.hosts[place];
@@ -193,7 +198,7 @@ impl World {
         self.drive(place, NodeInput::Timer);
     }
 
-    /// Fills in a part of a snapshot, from the disk, and sends it.
+    /// Reads a snapshot chunk from the disk into `message` and sends it.
     fn send_part(
         &mut self,
         place: usize,
@@ -210,14 +215,15 @@ impl World {
         self.send_message(message.with_data(bytes.unwrap_or_default().to_vec()));
     }
 
-    /// A snapshot takes the place of the state machine.
+    /// Replaces the state machine with the contents of a snapshot.
     fn restore_store(&mut self, place: usize, snapshot: &Snapshot) {
         let host = &mut self.hosts[place];
         let image = host.disk.image(snapshot);
         host.store = image
             .and_then(|image| Store::from_image(image))
             .unwrap_or_default();
-        // Whoever waits for an entry that it covers cannot be told what became of it.
+        // The results of commands covered by the snapshot are unknown, so their clients get no
+        // response.
         host.waiting = host.waiting.split_off(&snapshot.last.index.next());
         let digest = (!snapshot.omitted).then(|| host.store.digest());
         self.checks.restored(host.id, snapshot, digest);
@@ -227,8 +233,8 @@ impl World {
         });
     }
 
-    /// A server takes a snapshot of its state machine. Says whether there was
-    /// anything new to take.
+    /// Takes a snapshot of a server's state machine. Returns `false` if there is nothing new to
+    /// include.
     pub(super) fn take_snapshot(&mut self, place: usize) -> bool {
         let host = &mut self.hosts[place];
         let witness = !host.node.has_commands();

@@ -1,5 +1,4 @@
-//! What the rarer faults of servers, disks and clocks do. Those of links are in
-//! `link_faults`.
+//! Fault injection: dispatches each [`Fault`] and implements those of servers, disks and clocks.
 
 use raftworks_core::{Entry, ServerId};
 
@@ -16,7 +15,7 @@ use crate::node::{NodeInput, NodeReply};
 use crate::rule::Rule;
 
 impl World {
-    /// Whom a fault means at this moment.
+    /// Resolves a fault's selectors to server IDs.
     pub(super) fn resolve_fault(&self, fault: &Fault) -> Result<Vec<Vec<ServerId>>, Skipped> {
         match fault {
             Fault::Clog { from, to }
@@ -34,7 +33,7 @@ impl World {
         }
     }
 
-    /// Does it.
+    /// Injects a fault into the resolved `groups` of servers.
     pub(super) fn inject(
         &mut self,
         fault: &Fault,
@@ -67,8 +66,7 @@ impl World {
         }
     }
 
-    /// Some of what was under way reaches the disk all the same; then the server
-    /// crashes.
+    /// Crashes a server after letting some of its pending writes reach the disk.
     fn crash_keeping(&mut self, place: usize, keeps: Keeps) -> bool {
         if !self.hosts[place].up {
             return false;
@@ -91,7 +89,7 @@ impl World {
         let Some(first) = host.disk.pending().next() else {
             return;
         };
-        // At least one record is incomplete.
+        // A torn write loses at least its last entry.
         let most = (first.entries.len() as u64).saturating_sub(1);
         let key = [host.id.0, u64::from(host.incarnation), first.id.0, 0];
         let whole = self.draw.between(Purpose::Torn, key, 0, most);
@@ -119,7 +117,7 @@ impl World {
         true
     }
 
-    /// The checks learn anew what a disk holds, which is not what was written last.
+    /// Resynchronizes the property checker after a disk's contents changed other than by a write.
     pub(super) fn disk_is_another(&mut self, place: usize) {
         let host = &self.hosts[place];
         let id = host.id;
@@ -155,7 +153,8 @@ impl World {
         before != (disk.state(), disk.takes, disk.is_rotten(), disk.lies())
     }
 
-    /// A write fails: a server that went on would promise what it does not have.
+    /// Fails the oldest pending write and crashes the server, which would otherwise acknowledge
+    /// state that it has not persisted.
     pub(super) fn fail_write(&mut self, place: usize) {
         let host = &self.hosts[place];
         let Some(write) = host.disk.pending().next() else {
@@ -172,8 +171,9 @@ impl World {
         }
     }
 
-    /// Without its rule, a leader goes on as if it had never had the entries that its
-    /// disk did not take; the next write may succeed. Says whether it could.
+    /// Simulates the bug that `Rule::KeepUnwritten` prevents: the leader discards the entries that
+    /// it failed to write and continues, and its disk recovers. Returns `false` if the entries
+    /// cannot be discarded.
     fn take_back_unwritten(&mut self, place: usize) -> bool {
         let disk = &mut self.hosts[place].disk;
         let Some((first, writes)) = disk.drop_unwritten_entries() else {
@@ -189,8 +189,10 @@ impl World {
         taken_back
     }
 
-    /// Whether a server may start from its disk: nobody knows what a damaged record said.
-    /// Without that rule, it is taken for the end of the log, and cut off.
+    /// Returns whether a server may start from its disk.
+    ///
+    /// A corrupt record normally prevents this, because its contents are unknown. With
+    /// `Rule::DamageIsNoEnd` disabled, the record is mistaken for the end of the log and truncated.
     pub(super) fn accept_disk(&mut self, place: usize) -> bool {
         let host = &mut self.hosts[place];
         if !host.disk.is_rotten() {
@@ -227,7 +229,8 @@ impl World {
         rate != clock.rate_permille()
     }
 
-    /// At a slow server, a message waits until what came before it is handled.
+    /// Delays a message that arrives at a slow server until it and all earlier messages have been
+    /// processed. Returns whether the message was delayed.
     pub(super) fn waits_for_its_turn(&mut self, slot: u32) -> bool {
         let Some(flight) = self.queue.get(slot) else {
             return false;
@@ -242,7 +245,7 @@ impl World {
         if host.slow_us == 0 || !host.up || host.paused {
             return false;
         }
-        // What is not genuine is thrown away at once.
+        // Messages rejected by transport security are dropped without consuming processing time.
         if self.refuses(slot).is_some() {
             return false;
         }

@@ -1,5 +1,7 @@
-//! What of an event goes into the digest: all of it that another run could
-//! have different.
+//! Hashing of events into the run's digest.
+//!
+//! The digest covers every part of an event that could differ between two runs, so matching digests
+//! confirm that the runs were identical.
 
 use raftworks_core::{Body, Configuration, Payload, ServerId};
 
@@ -12,8 +14,7 @@ use crate::event::EventKind;
 use crate::flight::{Address, MessageId, Packet};
 
 impl World {
-    /// A message arrives: this goes into the digest before the server takes what it
-    /// carries.
+    /// Hashes a delivered message. Called before the receiver takes ownership of the payload.
     pub(super) fn add_arrival(&mut self, message: MessageId, packet: &Packet) {
         let digest = &mut self.digest;
         digest.add_all(&[self.now.0, 1]);
@@ -21,8 +22,8 @@ impl World {
         add_packet(digest, packet);
     }
 
-    /// Everything that happened goes into the digest: what, when, to whom, and
-    /// what came of it.
+    /// Hashes the current event: its kind and time, the messages sent, and the resulting state of
+    /// the affected server.
     pub(super) fn add_to_digest(&mut self) {
         let digest = &mut self.digest;
         let time = self.event.time.0;
@@ -133,7 +134,8 @@ fn add_packet(digest: &mut Digest, packet: &Packet) {
                     digest.add_all(&[entry.term.0, hash_of(&entry.payload)]);
                 }
             }
-            // What the follower lacks follows from what it got, which was added then.
+            // `lacks_commands` is omitted: it follows from earlier messages, which are already
+            // hashed.
             Body::AppendEntriesAccepted {
                 match_index, round, ..
             } => {
@@ -172,12 +174,12 @@ fn add_packet(digest: &mut Digest, packet: &Packet) {
                 digest.add(u64::MAX);
             }
         }
-        // Its kind says all.
+        // The message kind, which is already hashed, is the only content.
         Packet::Key { .. } => {}
     }
 }
 
-/// What a command came to, when that is not what every write comes to.
+/// Hashes a command's result. `Done`, the result of every plain write, adds nothing.
 fn add_outcome(digest: &mut Digest, outcome: &Outcome) {
     match outcome {
         Outcome::Done => {}
@@ -189,7 +191,7 @@ fn add_outcome(digest: &mut Digest, outcome: &Outcome) {
     }
 }
 
-/// What the dissertation adds.
+/// Hashes the remaining message bodies, most of which belong to the dissertation's extensions.
 fn add_body(digest: &mut Digest, body: &Body<Command>) {
     match body {
         Body::RequestPreVote {
@@ -229,7 +231,7 @@ fn add_body(digest: &mut Digest, body: &Body<Command>) {
     }
 }
 
-/// A hash of what an entry carries.
+/// Returns a hash of a log entry's payload.
 pub(crate) fn hash_of(payload: &Payload<Command>) -> u64 {
     match payload {
         Payload::Noop => 1,
@@ -239,7 +241,8 @@ pub(crate) fn hash_of(payload: &Payload<Command>) -> u64 {
     }
 }
 
-/// A hash of everything that a configuration says.
+/// Returns a hash of a configuration's members and quorum sizes, covering both halves of a joint
+/// configuration.
 pub(crate) fn configuration_hash(configuration: &Configuration) -> u64 {
     let mut digest = Digest::new();
     for members in configuration
@@ -295,7 +298,7 @@ fn add_action(digest: &mut Digest, action: &Action) {
             digest.add(15);
             add_message(digest, *id);
         }
-        // What these say is said by their words.
+        // These actions are hashed by their textual form.
         _ => digest.add_text(&action.to_string()),
     }
 }

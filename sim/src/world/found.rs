@@ -1,5 +1,4 @@
-//! What was found out about a cluster so far: by the checks, and from what its
-//! clients asked and were told.
+//! Results of checking a run: property violations, coverage, linearizability and refinement.
 
 use super::World;
 use crate::check::{Linearizability, PROPERTIES, Property, Suspicion, Violation};
@@ -8,23 +7,23 @@ use crate::history::History;
 use crate::spec::{Departure, Spec};
 
 impl World {
-    /// What the checks found so far.
+    /// Returns the property violations found so far.
     pub fn violations(&self) -> &[Violation] {
         self.checks.violations()
     }
 
-    /// What the checks found to have become possible, though it has not happened.
+    /// Returns warnings about violations that have become possible but have not occurred.
     pub fn warnings(&self) -> &[Violation] {
         self.checks.warnings()
     }
 
-    /// How often a property was looked at so far: what was never looked at does not
-    /// hold because it was not violated.
+    /// Returns the number of times that `property` has been evaluated. If this is zero, the absence
+    /// of violations proves nothing.
     pub fn evaluations(&self, property: Property) -> u64 {
         self.checks.evaluations(property)
     }
 
-    /// What the run exercised so far.
+    /// Returns the coverage of the run so far.
     pub fn coverage(&self) -> Coverage {
         let mut coverage = self.coverage.clone();
         let evaluations = PROPERTIES.iter().map(|&p| self.checks.evaluations(p));
@@ -32,42 +31,45 @@ impl World {
         coverage
     }
 
-    /// What clients asked for and what they were told.
+    /// Returns the history of client operations and their results.
     pub fn history(&self) -> &History {
         self.checks.history()
     }
 
-    /// The answers that the order of the log does not explain.
+    /// Returns the client responses that are inconsistent with the order of the log.
     pub fn suspicions(&self) -> &[Suspicion] {
         self.checks.suspicions()
     }
 
-    /// Whether clients could tell by now that something is wrong. Searches so
-    /// many steps at most for each key that the order of the log does not explain.
+    /// Checks whether the client history so far is linearizable.
+    ///
+    /// Searches at most `budget` steps for each key whose responses are inconsistent with the order
+    /// of the log.
     pub fn linearizability(&self, budget: u64) -> Linearizability {
         self.checks.linearizability(budget)
     }
 }
 
-/// The specification beside the run.
+/// Refinement checking against the specification.
 impl World {
-    /// Compares every step from here on with the specification, or does so no more. It
-    /// is slow, and changes nothing in the run.
+    /// Enables or disables checking each subsequent step against the specification. The check is
+    /// slow but does not affect the run.
     pub fn set_refinement(&mut self, on: bool) {
         self.spec = on.then(|| Box::new(Spec::new(&self.hosts)));
     }
 
-    /// Whether every step is compared with the specification.
+    /// Returns whether refinement checking is enabled.
     pub fn refines(&self) -> bool {
         self.spec.is_some()
     }
 
-    /// The first steps that the specification does not allow, while it is on.
+    /// Returns the first steps that violated the specification. Empty while refinement checking is
+    /// disabled.
     pub fn departures(&self) -> &[Departure] {
         self.spec.as_ref().map_or(&[], |spec| spec.departures())
     }
 
-    /// An event is over.
+    /// Checks the event that just ended against the specification, if enabled.
     pub(super) fn refine(&mut self) {
         if let Some(mut spec) = self.spec.take() {
             spec.observe(self);

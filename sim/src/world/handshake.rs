@@ -1,6 +1,8 @@
-//! Two servers agree on a key before they say anything else to each other: one message there
-//! and one back, which take their time and can be lost. What is said meanwhile waits where it
-//! would leave.
+//! The key exchange that precedes encrypted traffic between two servers.
+//!
+//! A handshake is one request and one reply, both subject to the link's latency and loss. Raft
+//! messages are held at the sender until it completes. A restart of either server or a key rotation
+//! requires a new handshake.
 
 use std::collections::BTreeMap;
 
@@ -10,16 +12,17 @@ use super::World;
 use crate::flight::{Address, Fate, MessageId, Packet};
 use crate::protection::Protection;
 
-/// Whoever has no answer for so long asks again, as soon as there is something to say.
+/// The time after which an unanswered handshake is retried. The retry is triggered by the next
+/// outgoing message.
 const PATIENCE_US: u64 = 100_000;
 
-/// What pairs of servers have agreed on, the lower number first.
+/// The handshake state of each pair of servers, keyed with the lower ID first.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Handshakes(BTreeMap<(ServerId, ServerId), Handshake>);
 
 #[derive(Clone, Debug)]
 struct Handshake {
-    /// How often keys were renewed by then, and how often each of the two had started.
+    /// The key generation and the two servers' incarnations for which the handshake is valid.
     of: (u32, [u32; 2]),
     asked_at: Time,
     is_done: bool,
@@ -31,7 +34,8 @@ fn pair((one, other): (ServerId, ServerId)) -> (ServerId, ServerId) {
 }
 
 impl World {
-    /// A message leaves. Where its two ends have no key yet, it waits, and they exchange one.
+    /// Holds a newly sent Raft message if its endpoints share no key, and starts a handshake unless
+    /// one is in progress.
     pub(super) fn wait_for_key(&mut self, slot: u32) {
         if self.settings.options.protection < Protection::Encryption {
             return;
@@ -72,7 +76,8 @@ impl World {
         self.hold_message(slot);
     }
 
-    /// One of the two messages arrives.
+    /// Handles a handshake message: answers a request, or completes the handshake and releases the
+    /// held messages.
     pub(super) fn exchange_key(&mut self, message: MessageId, is_reply: bool) {
         if !is_reply {
             return self.launch(message.to, message.from, Packet::Key { is_reply: true });
@@ -91,7 +96,7 @@ impl World {
         }
     }
 
-    /// Nobody answered: what waited for it is lost.
+    /// Drops a message that was held for a handshake that has timed out or become obsolete.
     fn give_up_waiting(&mut self, id: MessageId) {
         let now = self.now;
         let slot = self.queue.find(id);
@@ -114,7 +119,8 @@ mod tests {
     use crate::flight::MessageKind;
     use crate::scenario::Scenario;
 
-    /// What arrives between each two servers from this time on.
+    /// Runs a scenario and returns the kinds of the messages delivered between each pair of servers
+    /// from `from_us` onwards.
     fn arrivals(text: &str, from_us: u64) -> BTreeMap<(ServerId, ServerId), Vec<MessageKind>> {
         let scenario = Scenario::parse(text).unwrap();
         let until = scenario.until;
@@ -126,7 +132,7 @@ mod tests {
                 && let Some(ends) = message.servers()
             {
                 let arrived = arrivals.entry(pair(ends)).or_default();
-                // Some arrive twice.
+                // Collapse consecutive duplicates.
                 if arrived.last() != Some(&message.kind) {
                     arrived.push(message.kind);
                 }
@@ -150,7 +156,7 @@ mod tests {
         let again = arrivals(text, 1_100_000);
         let mut again = again.iter().filter(|((one, _), _)| one.0 == 1);
         assert!(again.all(|(_, it)| it.starts_with(&KEYS)));
-        // Old messages are still on their way when keys are new.
+        // Messages sent before the rotation may arrive before the new handshake does.
         let renewed = arrivals(text, 2_000_000);
         assert!(
             renewed

@@ -1,4 +1,4 @@
-//! Why an action changed nothing, when that is not because everything is so already.
+//! Diagnosis of actions that had no effect because a precondition failed.
 
 use raftworks_core::ServerId;
 
@@ -9,7 +9,8 @@ use crate::fault::Fault;
 use crate::host::Host;
 
 impl World {
-    /// What kept an action that changed nothing from changing something.
+    /// Explains why an action had no effect. Returns [`SkipReason::NothingToDo`] if no precondition
+    /// failed.
     pub(super) fn why_nothing(&self, action: &Action, groups: &[Vec<ServerId>]) -> Skipped {
         let servers = groups.first().into_iter().flatten();
         let mut hosts = servers.filter_map(|&id| self.host(id));

@@ -1,4 +1,4 @@
-//! What the rarer faults of links and messages do.
+//! Link and message faults: clogging, flapping, partial partitions, capacity limits and delays.
 
 use raftworks_core::{ServerId, Time};
 
@@ -32,7 +32,8 @@ impl World {
         did
     }
 
-    /// What waited goes on in the order in which it was sent: nothing overtakes.
+    /// Unclogs a link and releases its held messages in the order in which they were sent. Returns
+    /// whether it was clogged.
     fn unclog_link(&mut self, from: Address, to: Address) -> bool {
         let now = self.now;
         let place = self.link_place(from, to);
@@ -79,7 +80,7 @@ impl World {
         did
     }
 
-    /// All links work, and nothing on them waits. Says whether that is news.
+    /// Restores and unclogs every link. Returns whether any link changed.
     pub(super) fn heal_links(&mut self) -> bool {
         let mut did = false;
         for from in self.all_ends() {
@@ -103,7 +104,8 @@ impl World {
             .collect()
     }
 
-    /// Gives the links between all servers a shape.
+    /// Cuts and restores the links between servers to form `shape`. Returns whether any link
+    /// changed.
     pub(super) fn shape_links(&mut self, shape: &Shape, who: &[ServerId]) -> bool {
         let ids: Vec<ServerId> = self.hosts.iter().map(|host| host.id).collect();
         let count = ids.len();
@@ -112,7 +114,8 @@ impl World {
             let place = others.iter().position(|&other| other == id);
             place.map(|place| place < others.len() / 2)
         };
-        // Half of a majority, without oneself, on either side.
+        // In a ring, each server reaches enough neighbors on each side to form a majority with
+        // them.
         let reach = (count / 2).div_ceil(2);
         let sees = |a: usize, b: usize| match shape {
             Shape::Bridge(_) => match (half_of(ids[a]), half_of(ids[b])) {
@@ -136,8 +139,8 @@ impl World {
         did
     }
 
-    /// A message is on a link about which something is special: it stops there if the
-    /// link is clogged, and one has to go if there are too many.
+    /// Applies link faults to a newly sent message: holds it if the link is clogged, and evicts a
+    /// random message if the link is over capacity.
     pub(super) fn look_after_special_link(&mut self, place: usize, slot: u32) {
         let link = &self.links[place];
         let clogged = link.clogged;
@@ -234,7 +237,7 @@ impl World {
     }
 }
 
-/// Each sender with each receiver but itself.
+/// Returns every pair of a sender from the first group and a different receiver from the second.
 pub(super) fn server_pairs(groups: &[Vec<ServerId>]) -> Vec<(ServerId, ServerId)> {
     let [from, to, ..] = groups else {
         return Vec::new();
@@ -246,7 +249,7 @@ pub(super) fn server_pairs(groups: &[Vec<ServerId>]) -> Vec<(ServerId, ServerId)
     from.iter().flat_map(each).collect()
 }
 
-/// The same as ends of links.
+/// Returns the result of `server_pairs` as network addresses.
 fn pairs(groups: &[Vec<ServerId>]) -> impl Iterator<Item = (Address, Address)> {
     let pairs = server_pairs(groups).into_iter();
     pairs.map(|(from, to)| (Address::Server(from), Address::Server(to)))

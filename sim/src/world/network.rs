@@ -1,8 +1,10 @@
-//! A message from its sender to its receiver: its fate is drawn when it is sent, and met when
-//! its time has come.
+//! Sending and delivery of messages.
 //!
-//! Messages are large, and every call that hands one over copies it. So these calls are inlined,
-//! except in WebAssembly, where the size of the download counts more.
+//! A message's latency and outcome are sampled when it is sent. It then waits in the message queue
+//! until it is delivered or lost.
+//!
+//! Messages are large and each call that takes one by value copies it, so those functions are
+//! force-inlined. WebAssembly builds are the exception, because download size matters more there.
 
 use raftworks_core::Message;
 
@@ -23,7 +25,7 @@ impl World {
         self.launch(from, to, Packet::Raft(message));
     }
 
-    /// Puts a message on its link, where its fate is drawn.
+    /// Assigns an ID to a packet and sends it. The link may duplicate it.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn launch(&mut self, from: Address, to: Address, packet: Packet) {
         let (kind, term) = (packet.kind(), packet.term());
@@ -51,7 +53,7 @@ impl World {
         }
     }
 
-    /// Sends another copy, with a number of its own.
+    /// Sends a duplicate of `original` under a new sequence number.
     pub(super) fn launch_copy(&mut self, original: MessageId, packet: Packet) {
         let place = self.link_place(original.from, original.to);
         let number = self.links[place].next_number(original.kind, original.term);
@@ -62,7 +64,7 @@ impl World {
         }
     }
 
-    /// Puts a message with this name on its link. Returns its slot.
+    /// Samples the latency and outcome of a message and queues it under `id`. Returns its slot.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn launch_as(
         &mut self,
@@ -85,8 +87,8 @@ impl World {
         };
         link.in_flight += 1;
         let (messages, plain) = (link.in_flight, link.plain);
-        // Where messages wait because of a fault, the queue is full some day, as any
-        // queue is. Where nothing keeps them, there is a storm.
+        // A backlog caused by a fault is bounded by evicting messages, like any real queue. A
+        // backlog without a fault is a message storm, which aborts the run.
         let special = !plain || (messages > link::CAPACITY && self.is_paused(id.to));
         if messages > link::STORM && !special {
             self.finding = Some(Finding::LinkFlooded {
@@ -118,14 +120,14 @@ impl World {
         slot
     }
 
-    /// What a draw about a message is keyed by.
+    /// Returns the RNG key for random decisions about a message.
     pub(super) fn key_of(&self, id: MessageId) -> [u64; 4] {
         let ends = (self.end_place(id.from) as u64) << 32 | self.end_place(id.to) as u64;
         [ends, id.kind as u64, id.term.0, u64::from(id.number)]
     }
 
-    /// A message that arrives at a paused server waits at its door, and at a slow one
-    /// until its turn has come. Nothing happens, so that this is no event.
+    /// Buffers an arriving message if its receiver is paused or slow. Returns whether it did, in
+    /// which case no event occurs.
     pub(super) fn waits_at_a_door(&mut self, slot: u32) -> bool {
         if self.waits_for_its_turn(slot) {
             return true;
@@ -153,7 +155,7 @@ impl World {
         }
     }
 
-    /// A message meets its fate.
+    /// Delivers or drops a message that is due, according to its outcome and the receiver's state.
     pub(super) fn end_flight(&mut self, slot: u32) {
         let Some(flight) = self.queue.get(slot) else {
             return;
@@ -172,7 +174,7 @@ impl World {
         }
     }
 
-    /// Takes a message off its link without delivering it.
+    /// Removes a message from its link and records the loss as the current event.
     pub(super) fn lose(&mut self, slot: u32, reason: LossReason) {
         if let Some((message, packet)) = self.take_flight(slot) {
             self.event.kind = EventKind::Lost {
@@ -183,7 +185,7 @@ impl World {
         }
     }
 
-    /// Takes a message off its link.
+    /// Removes a message from its link and records its sending as the cause of the current event.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn take_flight(&mut self, slot: u32) -> Option<(MessageId, Packet)> {
         let Flight {
@@ -202,7 +204,7 @@ impl World {
             return;
         };
         self.add_arrival(message, &packet);
-        // Apart, so that nothing is copied where there is no packet.
+        // Separate branches avoid copying a packet-sized value when the packet is omitted.
         if self.tells_packets || self.refines() {
             let packet = Some(packet.clone());
             self.event.kind = EventKind::Delivered { message, packet };
@@ -214,8 +216,8 @@ impl World {
             (Address::Server(to), Packet::Raft(message)) => {
                 let place = to.0 as usize - 1;
                 self.checks.delivered(&message);
-                // A refusal leaves the server as it was: only a broken
-                // sender can cause one, and the checks will say so.
+                // An error leaves the server unchanged. Only a faulty sender can cause one, and the
+                // property checker reports that.
                 self.drive(place, NodeInput::Message(message));
             }
             (Address::Server(to), Packet::Request(request)) => self.serve(to, &request),

@@ -1,4 +1,7 @@
-//! What clients do: they ask, are redirected, lose patience, ask again or give up.
+//! Client behavior: sending requests, following redirects, timing out, retrying and giving up.
+//!
+//! Client 0 belongs to the user and is driven by actions. The other clients generate their
+//! workloads automatically.
 
 use std::sync::Arc;
 
@@ -17,13 +20,13 @@ use crate::flight::{Address, Packet};
 use crate::settings::Span;
 use crate::workload::{Chooser, ClientSettings, Wish, value_of};
 
-/// A client that is sent from server to server this often waits for a while.
+/// The number of consecutive redirects that a client follows before it backs off.
 const MAX_REDIRECTS: u32 = 4;
 
-/// How long the reader's client waits for an answer.
+/// The request timeout of the user's client.
 const READER_TIMEOUT_US: u64 = 400_000;
 
-/// The reader's client, and those of the scenario.
+/// Creates the user's client, followed by the scenario's automatic clients.
 pub(super) fn clients_of(settings: &[ClientSettings], draw: Draw) -> Vec<Client> {
     let reader = ClientSettings {
         pause: Span::exactly(0),
@@ -43,7 +46,7 @@ pub(super) fn clients_of(settings: &[ClientSettings], draw: Draw) -> Vec<Client>
     .collect()
 }
 
-/// When a client begins its next operation.
+/// Returns the start time of a client's next operation, after a random think time.
 pub(super) fn pause_of(draw: Draw, client: &Client, now: Time) -> Time {
     let key = [u64::from(client.id.0), client.sequence, client.skipped, 0];
     let pause = client.settings.pause;
@@ -51,8 +54,7 @@ pub(super) fn pause_of(draw: Draw, client: &Client, now: Time) -> Time {
 }
 
 impl World {
-    /// A client's own time has come: its next operation, or the end of its
-    /// patience.
+    /// Handles a client's timer by timing out a pending operation or starting a new one.
     pub(super) fn wake_client(&mut self, place: usize) {
         let now = self.now;
         let client = &mut self.clients[place];
@@ -74,7 +76,7 @@ impl World {
         let time_is_up = operation.gives_up_at.is_some_and(|at| at <= now);
         let to = ServerId(operation.tried.0 % servers + 1);
         operation.tried = to;
-        // What was refused did not happen, so that asking again is no retry.
+        // A refused request had no effect, so it is safe to resend even with retries disabled.
         if time_is_up || (!retry && !operation.refused) {
             if !time_is_up {
                 client.leader_hint = to;
@@ -90,7 +92,7 @@ impl World {
         self.ask(place, which, to);
     }
 
-    /// The client will never know what became of this operation.
+    /// Abandons an operation, leaving its outcome unknown.
     fn give_up(&mut self, place: usize, which: usize) {
         let client = &mut self.clients[place];
         let operation = client.under_way.remove(which);
@@ -103,7 +105,8 @@ impl World {
         self.go_on(place);
     }
 
-    /// A client that acts by itself begins its next operation.
+    /// Starts an automatic client's next operation, or skips it if an open-loop client is at its
+    /// concurrency limit.
     fn begin_operation(&mut self, place: usize) {
         let (draw, now) = (self.draw, self.now);
         let client = &mut self.clients[place];
@@ -131,8 +134,8 @@ impl World {
         self.start_operation(place, Operation::new(invocation, to));
     }
 
-    /// The reader's client writes, reads, or compares and sets. Says whether it
-    /// can take that.
+    /// Submits a write, read or compare-and-set from the user's client. Returns `false` if the
+    /// client's queue is full.
     pub(super) fn reader_wants(&mut self, action: &Action, to: Option<ServerId>) -> bool {
         let client = &mut self.clients[0];
         if client.waiting.len() >= MAX_WAITING_WRITES {
@@ -168,8 +171,7 @@ impl World {
         true
     }
 
-    /// The reader's client sends its last request once more. Says whether there
-    /// is one.
+    /// Resends the last request of the user's client. Returns `false` if there is none.
     pub(super) fn reader_sends_again(&mut self, to: Option<ServerId>) -> bool {
         let client = &self.clients[0];
         let Some(request) = client.last_request.clone() else {
@@ -180,7 +182,7 @@ impl World {
         true
     }
 
-    /// The reader's client gives up. Says whether it waited for anything.
+    /// Abandons the pending operation of the user's client. Returns `false` if there is none.
     pub(super) fn reader_gives_up(&mut self) -> bool {
         let waits = !self.clients[0].under_way.is_empty();
         if waits {
@@ -260,7 +262,7 @@ impl World {
         self.launch(from, to, Packet::Request(request));
     }
 
-    /// An answer arrived at a client.
+    /// Handles a server's response at a client.
     pub(super) fn answered(&mut self, by: ServerId, client: ClientId, response: &Response) {
         let now = self.now;
         let place = client.0 as usize;
@@ -269,7 +271,7 @@ impl World {
         };
         let asked = |operation: &Operation| operation.invocation.sequence() == response.sequence;
         let Some(which) = client.under_way.iter().position(asked) else {
-            // An answer to an earlier question, which was asked twice or given up.
+            // The operation has already completed or been abandoned.
             return;
         };
         let operation = &mut client.under_way[which];
@@ -289,7 +291,7 @@ impl World {
                 self.ask(place, which, to);
             }
             Answer::Failed => self.fail(place, which, by),
-            // Nobody leads, or not for long: ask somebody else in a while.
+            // There is no stable leader, or the server is busy. Back off, then try another server.
             Answer::NotLeader { .. } | Answer::Busy => {
                 let soon = now.after_us(client.settings.timeout_us / 4);
                 operation.refused = true;
@@ -305,7 +307,7 @@ impl World {
         let (id, sequence) = (client.id, operation.invocation.sequence());
         self.checks.answered(operation.record, by, answer);
         if matches!(&operation.invocation, Invocation::Command(_)) {
-            // A read may be answered by anybody; a command is done by the leader.
+            // Only a command identifies the leader, because followers can serve reads.
             client.leader_hint = operation.asked;
         }
         client.completed += 1;
@@ -321,7 +323,7 @@ impl World {
         self.go_on(place);
     }
 
-    /// The client takes it that this operation never happened and never will.
+    /// Records an operation as definitely failed: the client assumes that it never takes effect.
     fn fail(&mut self, place: usize, which: usize, by: ServerId) {
         let client = &mut self.clients[place];
         let operation = client.under_way.remove(which);
@@ -329,7 +331,7 @@ impl World {
         self.go_on(place);
     }
 
-    /// An operation came to its end: the client goes on with the next.
+    /// Starts or schedules the client's next operation after one has ended.
     fn go_on(&mut self, place: usize) {
         let (draw, now) = (self.draw, self.now);
         let client = &mut self.clients[place];
@@ -352,7 +354,7 @@ fn chooser_of(client: &Client, sequence: u64, draw: Draw) -> Chooser {
     }
 }
 
-/// What a client that acts by itself asks for next.
+/// Generates the next operation of an automatic client.
 fn next_invocation(client: &Client, draw: Draw) -> Invocation {
     let (id, sequence) = (client.id, client.sequence);
     let chooser = chooser_of(client, sequence, draw);
@@ -370,13 +372,13 @@ fn next_invocation(client: &Client, draw: Draw) -> Invocation {
     invocation_of(id, sequence, client.unanswered(sequence), key, what)
 }
 
-/// What is done to a key.
+/// An operation on a key.
 enum What {
     Read(ReadMode),
     Change(Change),
 }
 
-/// A read through the log is a command, too.
+/// Builds the invocation for an operation. A read through the log becomes a command.
 fn invocation_of(
     client: ClientId,
     sequence: u64,

@@ -1,5 +1,7 @@
-//! What a scenario does, says and asks for when its time comes, and what counts as doing
-//! what it asks for.
+//! Execution of a scenario's script: timed actions, captions and invitations.
+//!
+//! An [`Invitation`] asks the user to perform an action. If the user performs an equivalent one, it
+//! replaces the scripted step. Otherwise the scenario performs the action itself.
 
 use std::sync::Arc;
 
@@ -11,51 +13,53 @@ use crate::event::EventKind;
 use crate::host::Host;
 use crate::scenario::{Order, Question, Topic};
 
-/// What the scenario says at this moment.
+/// The narration that a scenario is currently displaying.
 #[derive(Clone, Debug)]
 pub struct Caption {
-    /// The words.
+    /// The text to display.
     pub text: Arc<str>,
-    /// What a picture shows strongly meanwhile.
+    /// The topic to highlight in the cluster view, if any.
     pub about: Option<Topic>,
-    /// The question that these words are, if they are one.
+    /// The quiz question that this caption asks, if any.
     pub question: Option<Arc<Question>>,
-    /// That the reader is to pick a server: right is whoever is meant when the next
-    /// text comes.
+    /// Asks the user to predict a server. The correct answers are the servers that this selector
+    /// matches when the next caption appears.
     pub bet: Option<Selector>,
-    /// Where the text before asked for a server: those that were right.
+    /// The correct answers to the previous caption's prediction, if it asked for one.
     pub winners: Vec<ServerId>,
-    /// Whether this is the sentence to take away.
+    /// Whether this caption states a key takeaway.
     pub remember: bool,
-    /// Counts what the scenario said, from 1.
+    /// The caption's position among those shown so far, starting at 1.
     pub number: u32,
-    /// When.
+    /// The time at which the caption appeared.
     pub time: Time,
 }
 
-/// Something that the reader is asked to do.
+/// An action that the scenario asks the user to perform.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Invitation {
-    /// What, as the line of the scenario has it.
+    /// The action, as written in the scenario.
     pub action: Action,
-    /// The servers of which the reader chooses one ([`Action::aimed_at`]); none where there
-    /// is nothing to choose.
+    /// The servers that the user can choose from with [`Action::with_target`]. Empty if the action
+    /// has no target.
     pub servers: Vec<ServerId>,
 }
 
 impl World {
-    /// What the scenario says at this moment.
+    /// Returns the current caption, if any.
     pub fn caption(&self) -> Option<&Caption> {
         self.caption.as_ref()
     }
 
-    /// Whether the scenario will do or say something more.
+    /// Returns whether the scenario has steps remaining.
     pub fn has_script(&self) -> bool {
         !self.script.is_over()
     }
 
-    /// What the reader is asked to do, when nothing else comes before that: whoever shows
-    /// the run stops here. The next step is the scenario's own way of doing it.
+    /// Returns the pending invitation if it is due next and can be performed.
+    ///
+    /// An interactive player should pause here. Stepping further makes the scenario perform the
+    /// action itself.
     pub fn invitation(&self) -> Option<Invitation> {
         let action = self.script.invited()?;
         let due = self.script.next_time()?.max(self.now);
@@ -73,8 +77,10 @@ impl World {
         })
     }
 
-    /// Whether the reader is asked to do something, and this is that: it is of the same
-    /// kind, and for one of the servers that are meant. Another value is as good.
+    /// Returns whether `action` fulfills the pending invitation.
+    ///
+    /// It must be of the same kind, target one of the invited servers and have an effect. Details
+    /// such as the value written may differ.
     pub fn invites(&self, action: &Action) -> bool {
         let Some(wanted) = self.script.invited() else {
             return false;
@@ -82,8 +88,7 @@ impl World {
         wanted.verb() == action.verb() && self.is_as_good(wanted, action) && self.can_do(action)
     }
 
-    /// The place of the scenario's step that this takes the place of, and when that would
-    /// have been due.
+    /// Returns the index and due time of the scenario step that `action` would replace.
     pub(crate) fn line_left_out_for(&self, action: &Action) -> Option<(usize, Time)> {
         let (due, place) = self.script.next()?;
         self.invites(action).then_some((place, due))
@@ -105,7 +110,7 @@ impl World {
             _ => {
                 let groups = |action: &Action| {
                     let mut groups = self.resolve_action(action).unwrap_or_default();
-                    // The sides of a partition have no order.
+                    // The order of a partition's groups is irrelevant.
                     if matches!(action, Action::Partition(_)) {
                         groups.sort_unstable();
                     }
@@ -117,8 +122,8 @@ impl World {
         }
     }
 
-    /// What the scenario does when the reader does not: to the first server, where there
-    /// is a choice.
+    /// Returns the action that the scenario performs if the user does not. If there is a choice of
+    /// servers, it targets the first.
     pub(super) fn own_choice(&self, action: Action) -> Action {
         match self.choices(&action)[..] {
             [first, _, ..] => action.aimed_at(first),
@@ -126,21 +131,22 @@ impl World {
         }
     }
 
-    /// The servers that are meant and to which it can be done.
+    /// Returns the selected servers on which the action would have an effect.
     fn choices(&self, action: &Action) -> Vec<ServerId> {
         let mut servers = action.target().map_or(Vec::new(), |who| self.resolve(&who));
         servers.retain(|&server| self.can_do(&action.clone().aimed_at(server)));
         servers
     }
 
-    /// Whether it would change anything. It is tried, so that nobody has to keep a list.
+    /// Returns whether the action would have an effect. Tries it on a clone of the world, to avoid
+    /// duplicating each action's preconditions.
     fn can_do(&self, action: &Action) -> bool {
         let mut tried = self.clone();
         tried.perform_action(action.clone(), Author::Reader);
         matches!(tried.event.kind, EventKind::Acted { skipped: None, .. })
     }
 
-    /// The scenario's own time has come: it does one thing, or says one.
+    /// Runs the scenario's next due step, which is one action or one caption.
     pub(super) fn go_on_with_script(&mut self) {
         self.give_names();
         self.event.kind = EventKind::Narrated;
@@ -162,8 +168,8 @@ impl World {
         }
     }
 
-    /// Gives the names that are due. Who is meant was decided by the event before, so
-    /// that it takes no event of its own.
+    /// Binds the server names that are due. They are resolved against the state after the previous
+    /// event, so binding needs no event of its own.
     pub(super) fn give_names(&mut self) {
         while let Some((who, name)) = self.script.take_name(self.now) {
             let servers = self.resolve(&who);
@@ -173,7 +179,7 @@ impl World {
 
     fn tell(&mut self, text: Arc<str>, with: impl FnOnce(&mut Caption)) {
         let bet = self.caption.take().and_then(|caption| caption.bet);
-        // Nobody could bet on a server that is down.
+        // The user cannot pick a server that is down.
         let is_up = |id: &ServerId| self.host(*id).is_some_and(Host::is_up);
         let mut winners = bet.map_or(Vec::new(), |who| self.resolve(&who));
         winners.retain(is_up);

@@ -1,4 +1,4 @@
-//! Whom a selector means at a moment.
+//! Resolution of a [`Selector`] to the servers that it currently matches.
 
 use std::cmp::Reverse;
 
@@ -9,8 +9,9 @@ use crate::action::Selector;
 use crate::host::Host;
 
 impl World {
-    /// The servers that a selector means at this moment, in ascending order.
-    /// [`Selector::Rest`] means something only inside a partition.
+    /// Returns the servers that `selector` currently matches, sorted by ID.
+    ///
+    /// [`Selector::Rest`] matches nothing here, because it is meaningful only within a partition.
     pub fn resolve(&self, selector: &Selector) -> Vec<ServerId> {
         match selector {
             Selector::Named(name) => self.script.named(name).unwrap_or_default().to_vec(),
@@ -19,13 +20,14 @@ impl World {
         }
     }
 
-    /// Who leads: of several, the one with the highest term.
+    /// Returns the current leader. If several servers are up and consider themselves leader,
+    /// returns the one with the highest term.
     pub fn leader(&self) -> Option<ServerId> {
         leader_of(&self.hosts)
     }
 }
 
-/// All that are meant by any of these, in ascending order.
+/// Returns the union of the servers that the selectors match, sorted by ID.
 fn together(all: &[Selector], meant_by: impl Fn(&Selector) -> Vec<ServerId>) -> Vec<ServerId> {
     let mut servers: Vec<ServerId> = all.iter().flat_map(meant_by).collect();
     servers.sort_unstable();
@@ -39,7 +41,8 @@ fn leader_of(hosts: &[Host]) -> Option<ServerId> {
     highest.map(|host| host.id)
 }
 
-/// The servers that a selector means, names aside: those are the script's.
+/// Returns the servers that `selector` matches. Named selectors match nothing, because their
+/// bindings belong to the script.
 pub(super) fn servers_of(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
     let ids = |wanted: &dyn Fn(&Host) -> bool, most: usize| -> Vec<ServerId> {
         let hosts = hosts.iter().filter(|host| wanted(host));
@@ -65,7 +68,7 @@ pub(super) fn servers_of(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
         Selector::Witnesses => members(hosts, &|members| members.witnesses()),
         Selector::Majority => sides(hosts).0,
         Selector::Minority => sides(hosts).1,
-        // Of equal ones, both ways of looking for the least find the first.
+        // Both use a minimum, so the lowest ID wins a tie.
         Selector::Newest => most(hosts, |host| Reverse(host.node.log().last())),
         Selector::Oldest => most(hosts, |host| host.node.log().last()),
         Selector::With(index) => ids(&|host| has(host, *index), hosts.len()),
@@ -75,18 +78,18 @@ pub(super) fn servers_of(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
     }
 }
 
-/// Whether a server's log has, or had, an entry at this index.
+/// Returns whether the server has an entry at `index`, in its log or compacted into a snapshot.
 fn has(host: &Host, index: Index) -> bool {
     host.node.log().last().index >= index
 }
 
-/// The server that is up and comes first in some order.
+/// Returns the server with the minimum `key` among those that are up, or nothing if all are down.
 fn most<K: Ord>(hosts: &[Host], key: impl Fn(&Host) -> K) -> Vec<ServerId> {
     let first = hosts.iter().filter(|host| host.up).min_by_key(|h| key(h));
     first.map(|host| host.id).into_iter().collect()
 }
 
-/// The configuration that counts: the leader's, or the latest that a server has.
+/// Returns the leader's configuration or, if there is no leader, the latest one on any server.
 fn configuration(hosts: &[Host]) -> Option<&Configuration> {
     let leader = leader_of(hosts);
     let host = hosts.iter().max_by_key(|host| {
@@ -97,7 +100,7 @@ fn configuration(hosts: &[Host]) -> Option<&Configuration> {
     host.map(|host| host.node.configuration())
 }
 
-/// The members of one kind, those that are being replaced included.
+/// Returns the members that `of` selects, from both halves of a joint configuration.
 fn members(hosts: &[Host], of: &dyn Fn(&Members) -> &[ServerId]) -> Vec<ServerId> {
     let Some(configuration) = configuration(hosts) else {
         return Vec::new();
@@ -106,12 +109,13 @@ fn members(hosts: &[Host], of: &dyn Fn(&Members) -> &[ServerId]) -> Vec<ServerId
     let mut servers: Vec<ServerId> = both.into_iter().flatten().flat_map(of).copied().collect();
     servers.sort_unstable();
     servers.dedup();
-    // A scenario can name members that it has no machine for.
+    // A configuration can include servers that have no host in the scenario.
     servers.retain(|id| (1..=hosts.len() as u64).contains(&id.0));
     servers
 }
 
-/// The smallest majority of the voters around the leader, and the other voters.
+/// Splits the voters into a minimal majority and the rest. The majority prefers the leader, then
+/// servers that are up.
 fn sides(hosts: &[Host]) -> (Vec<ServerId>, Vec<ServerId>) {
     let mut voters = members(hosts, &|members| members.voters());
     let majority = voters.len() / 2 + 1;

@@ -1,4 +1,4 @@
-//! What servers do for clients.
+//! Server-side handling of client requests: proposing commands, serving reads and responding.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use crate::node::{NodeInput, NodeReply};
 use crate::rule::Rule;
 
 impl World {
-    /// A request arrived at a server.
+    /// Handles a client request that has arrived at `server`.
     pub(super) fn serve(&mut self, server: ServerId, request: &Request) {
         let place = World::place_of(server);
         let client = request.client;
@@ -34,15 +34,15 @@ impl World {
         let server = self.hosts[place].id;
         let (client, sequence) = (command.client(), command.sequence());
         let host = &mut self.hosts[place];
-        // A leader that watches its disk lets the command wait, and finds out: the others
-        // store it meanwhile, and one of them leads soon.
+        // With `check_disk`, a leader accepts the command despite a full disk. The stalled write
+        // makes it step down, and a follower that has stored the entry takes over.
         let watches = host.node.is_leader() && host.node.config().check_disk;
         if host.disk.state() == DiskState::Full && !watches {
             return self.refuse(server, client, sequence, Denial::DiskFull);
         }
         let reply = host.step(self.now, NodeInput::Propose(command));
-        // Whoever waits must be known before the answer: without all rules, it may
-        // come at once.
+        // Register the client before driving the server: with rules disabled, the entry may be
+        // applied immediately.
         if let NodeReply::Proposed(position) = reply {
             let waiting = Waiting {
                 term: position.term,
@@ -69,13 +69,14 @@ impl World {
         }
     }
 
-    /// The client may ask again later.
+    /// Refuses a request with `Answer::Busy`, which lets the client retry later.
     fn refuse(&mut self, by: ServerId, client: ClientId, sequence: u64, why: Denial) {
         self.event.effects.push(Effect::Refused { client, by, why });
         self.respond(by, client, sequence, Answer::Busy);
     }
 
-    /// Entries were applied: their clients hear of it, if this server knows them.
+    /// Responds to the clients that are waiting on this server for the applied entries
+    /// `first..=last`.
     pub(super) fn answer_clients(&mut self, place: usize, first: Index, last: Index) {
         let server = self.hosts[place].id;
         while let Some(first_waiting) = self.hosts[place].waiting.first_entry()
@@ -98,8 +99,10 @@ impl World {
         }
     }
 
-    /// A leader stepped down. What its clients wait for may still be committed, so that
-    /// they hear nothing; without that rule, they hear that it has failed.
+    /// Handles pending commands when a leader steps down.
+    ///
+    /// They may still commit, so their clients normally get no response. With
+    /// `Rule::StepDownIsNoFailure` disabled, the commands are wrongly reported as failed.
     pub(super) fn stepped_down(&mut self, place: usize) {
         let rules = self.settings.options.rules;
         if rules.keep(Rule::StepDownIsNoFailure) {
@@ -134,7 +137,8 @@ impl World {
             self.coverage.nearly_stale(kind);
         }
         let host = &mut self.hosts[place];
-        // Whoever waits must be known before the answer: a lease gives it at once.
+        // Register the client before driving the server, because a lease read completes
+        // immediately.
         let reply = host.step(self.now, NodeInput::Read(kind));
         if let NodeReply::ReadStarted(read) = reply {
             host.reading.push(Reading {
@@ -150,7 +154,8 @@ impl World {
         }
     }
 
-    /// Whether this server believes that it leads, while another leader has committed more.
+    /// Returns whether this server considers itself leader although a leader of a higher term has
+    /// committed more entries.
     fn is_replaced(&self, place: usize) -> bool {
         let host = &self.hosts[place];
         let (term, commit) = (host.node.term(), host.node.commit_index());
@@ -161,7 +166,7 @@ impl World {
         host.leads() && self.hosts.iter().any(replaces)
     }
 
-    /// A server's read came to its end.
+    /// Responds to a pending read that the server has confirmed or refused.
     pub(super) fn answer_read(&mut self, place: usize, read: ReadId, refusal: Option<ReadRefusal>) {
         let host = &mut self.hosts[place];
         let Some(found) = host.reading.iter().position(|reading| reading.read == read) else {

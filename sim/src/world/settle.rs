@@ -1,5 +1,9 @@
-//! The end of all faults, for some: a core of servers is healed for good, and
-//! the rest is left broken for good. What must follow is in `crate::liveness`.
+//! The recovery phase, which permanently heals a quorum so that liveness can be checked.
+//!
+//! Healing the whole cluster would hide bugs in which progress depends on a particular server.
+//! Instead, the simulator heals a random set of voters that is just sufficient or slightly larger,
+//! and leaves the other servers permanently partitioned from it in one or both directions. The
+//! healed quorum must then make progress on its own.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,56 +19,58 @@ use crate::host::{Host, configuration_of};
 use crate::link::LinkSettings;
 use crate::settings::Span;
 
-/// How many of the servers that a quorum does not need are outside all the same.
+/// The probability that a server that the quorum does not need is left unhealed, in parts per
+/// million.
 const LEFT_OUTSIDE_PPM: u32 = 750_000;
 
-/// A core that no fault reaches any more.
+/// The servers that were permanently healed at the start of the recovery phase.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Calm {
-    /// Since when.
+    /// The start time of the recovery phase.
     pub since: Time,
-    /// Its servers, in ascending order: a quorum of every configuration in force.
+    /// The healed servers, sorted by ID. They form a quorum in every active configuration.
     pub core: Vec<ServerId>,
-    /// The longest that a message between them travels, and the longest that
-    /// their disks write.
+    /// The upper bound on message and disk latency for these servers, in microseconds.
     pub quick_us: u64,
 }
 
-/// What is wrong with a server outside the core.
+/// The kind of partition between an unhealed server and the healed quorum.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Outside {
-    /// It hears the core, and the core does not hear it.
+    /// The server receives from the quorum but cannot send to it.
     Mute,
-    /// The core hears it, and it does not hear the core.
+    /// The server sends to the quorum but cannot receive from it.
     Deaf,
-    /// Neither hears the other.
+    /// Both directions are cut.
     Away,
 }
 
 impl World {
-    /// The core that was healed for good, if one was.
+    /// Returns the healed quorum, if the recovery phase has started.
     pub fn calm(&self) -> Option<&Calm> {
         self.calm.as_deref()
     }
 
-    /// Chooses a core: voters that are a quorum of every configuration that may
-    /// still decide. Who is in it beyond need is drawn.
+    /// Chooses the voters to heal. They form a quorum in every active configuration, and each
+    /// surplus voter is included at random.
     pub(super) fn choose_core(&self) -> Result<Vec<ServerId>, Skipped> {
         let in_force = self.configurations_in_force();
         let voters = |members: &Members| members.voters().to_vec();
         let mut core: Vec<ServerId> = in_force.iter().flat_map(voters).collect();
-        // Who starts no elections may have the newest log, and keeps the others from leading.
+        // Exclude servers that never campaign. One of them could have the most up-to-date log and
+        // block every other candidate.
         let campaigns = |host: &Host| host.node().config().campaigns;
         core.retain(|&id| self.host(id).is_some_and(campaigns));
         core.sort_unstable();
         core.dedup();
-        // Who was a witness cannot lead, and witnesses alone cannot go on.
+        // A current or former witness lacks commands and cannot lead, so the quorum needs a server
+        // that has them.
         let could_lead = |core: &[ServerId]| {
             let mut hosts = core.iter().filter_map(|&id| self.host(id));
             hosts.any(|host| host.node().has_commands())
         };
-        // Where such a server counts as a full member, although its disk was not wiped,
-        // it may be the only one with the newest log: nothing is promised.
+        // If a server without commands counts as a full voter, although its disk was not wiped, it
+        // may be the only one with the most up-to-date log. Liveness is then not guaranteed.
         let misled = in_force.iter().any(|members| {
             let full = |id: &&ServerId| !members.witnesses().contains(id);
             let mut hosts = members.voters().iter().filter(full);
@@ -89,9 +95,11 @@ impl World {
         Ok(core)
     }
 
-    /// The configurations of which one may decide an election or a commitment:
-    /// the latest one that anybody knows to be committed, and all later ones, which may also
-    /// be on their way from a leader that has lost them.
+    /// Returns the members of every configuration that could still decide an election or a commit.
+    ///
+    /// These are the latest configuration that any server knows to be committed, and all later
+    /// ones. Configurations in in-flight messages count too, because their sender may have lost
+    /// them.
     fn configurations_in_force(&self) -> Vec<Members> {
         let mut all: BTreeMap<Index, Vec<Arc<Configuration>>> = BTreeMap::new();
         let mut settled = Index::ZERO;
@@ -123,7 +131,8 @@ impl World {
                 }
             }
         }
-        // A snapshot says which configuration held at its end and not since when.
+        // A snapshot records the configuration at its last index, but not the index at which that
+        // configuration took effect.
         let last_settled = all.range(..=settled).next_back().map(|(index, _)| *index);
         let in_force = all.range(last_settled.unwrap_or_default()..);
         let in_force = in_force.flat_map(|(_, configurations)| configurations);
@@ -131,7 +140,8 @@ impl World {
         halves.flatten().collect()
     }
 
-    /// Heals the core for good, and leaves the rest broken for good.
+    /// Starts the recovery phase: permanently heals `quorum` and partitions the other servers from
+    /// it.
     pub(super) fn settle(&mut self, core: &[ServerId]) {
         let hosts = self.hosts.iter();
         let patience_us = hosts.map(|host| host.node.config().election_timeout_min_us);
@@ -183,8 +193,10 @@ impl World {
         link.look_again();
     }
 
-    /// A server that the core hears is harmless only with PreVote, which keeps
-    /// it from raising its term, and with CheckQuorum, which ends its leadership.
+    /// Partitions a server from the healed quorum in one or both directions, chosen at random.
+    ///
+    /// A server that can send but not receive is harmless only with pre-vote, which stops it from
+    /// raising its term, and `CheckQuorum`, which makes it step down.
     fn leave_outside(&mut self, id: ServerId, core: &[ServerId], quick_us: u64) {
         let config = self.hosts[World::place_of(id)].node.config();
         let protected = config.pre_vote && config.check_quorum;
@@ -195,7 +207,7 @@ impl World {
             _ => Outside::Mute,
         };
         if outside == Outside::Deaf {
-            // A leader whose clock stands still never learns that nobody follows it.
+            // With a stopped clock, a leader would never notice that it has lost its quorum.
             self.hosts[World::place_of(id)].clock.set_right(self.now);
         }
         for &member in core {
@@ -203,7 +215,8 @@ impl World {
             heard.restore();
             heard.clogged = false;
             heard.cut = outside != Outside::Deaf;
-            // What is on its way for ever would arrive when all is calm.
+            // Bound the latency, or a long-delayed message could disrupt the quorum after it has
+            // recovered.
             heard.settings = LinkSettings {
                 latency: Span::between(quick_us.div_ceil(2), quick_us),
                 loss_ppm: heard.settings.loss_ppm,
@@ -220,7 +233,8 @@ impl World {
         }
     }
 
-    /// What is on its way to the core arrives soon, or never.
+    /// Ensures that in-flight messages to the quorum or to clients arrive within `max_latency_us`
+    /// or are lost.
     fn hasten_flights(&mut self, core: &[ServerId], quick_us: u64) {
         let latest = self.now.after_us(quick_us);
         let now = self.now;
@@ -263,13 +277,14 @@ fn configuration_in(entry: &Entry<Command>) -> Option<(Index, Arc<Configuration>
     }
 }
 
-/// Whether these servers elect and commit in all of these configurations.
+/// Returns whether `servers` can elect a leader and commit entries in every given configuration.
 fn suffices(servers: &[ServerId], in_force: &[Members]) -> bool {
     in_force.iter().all(|members| {
         let has = |id: &&ServerId| servers.contains(id);
         let count = members.voters().iter().filter(has).count();
         let quorums = members.quorums();
-        // A witness has a vote and cannot lead: without the others nobody might.
+        // A witness votes but cannot lead. If any full voter is missing, there may be no electable
+        // server.
         let leads = |id: &&ServerId| !members.witnesses().contains(id);
         let may_lead = members.voters().iter().filter(leads);
         let all_lead = members.witnesses().is_empty() || may_lead.clone().all(|id| has(&id));

@@ -1,4 +1,4 @@
-//! What will happen next, if nobody does anything: in order, for those who step.
+//! A preview of the pending events in scheduling order, for single-stepping through a run.
 
 use raftworks_core::{ServerId, Time, WriteId};
 
@@ -9,47 +9,48 @@ use crate::host::Host;
 use crate::queue::key_of;
 use crate::scenario::Step;
 
-/// Something that is about to happen.
+/// The kind of a pending event.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Coming {
-    /// A line of the scenario.
+    /// A scenario step runs.
     Step(Box<Step>),
-    /// A disk finishes a write.
+    /// A disk write completes.
     Write(ServerId, WriteId),
-    /// A state machine is done with an entry or a snapshot.
+    /// A state machine finishes applying an entry or loading a snapshot.
     Applied(ServerId),
-    /// A server's election timeout runs out, or its heartbeat is due.
+    /// A server's election or heartbeat timer fires.
     Deadline(ServerId),
-    /// A message meets its fate.
+    /// A message is delivered or lost.
     Message(MessageId),
-    /// A client asks, or loses its patience.
+    /// A client starts an operation or times out.
     Client(ClientId),
 }
 
-/// Something that is about to happen, and when.
+/// A pending event and its scheduled time.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Upcoming {
-    /// When; nothing for what waits until somebody or something lets it go on.
+    /// The scheduled time, or `None` if the event is blocked, for example by a pause or a held
+    /// message.
     pub at: Option<Time>,
-    /// What.
+    /// The kind of event.
     pub what: Coming,
 }
 
-/// The order of what happens: the time, the sort of thing, and what tells things of
-/// one sort apart.
+/// The scheduling order: time, event category, and two tie-breakers within the category.
 type Order = (u64, u8, u64, u64);
 
-/// The same, before the time is compared, and what happens.
+/// The components of a `SortKey`, with an optional time, followed by the event.
 type Entry = (Option<Time>, u8, u64, u64, Coming);
 
 impl World {
-    /// All that will happen if nobody does anything, in order; what waits for
-    /// somebody comes last. What follows from the first of these changes the rest.
+    /// Returns the pending events in scheduling order, with blocked events last.
+    ///
+    /// This is only a forecast: processing the first event can add, move or cancel later ones.
     pub fn upcoming(&self) -> Vec<Upcoming> {
         let mut all: Vec<Entry> = Vec::new();
         let (due, armed) = self.script.upcoming();
         for (time, place, step) in due {
-            // What is due now comes before all that a pause has put off.
+            // A scenario step that is due runs before any work that a pause left overdue.
             let time = if time > self.now { time } else { Time(0) };
             all.push((Some(time), 0, place as u64, 0, Coming::Step(Box::new(step))));
         }
@@ -82,8 +83,8 @@ impl World {
         .collect()
     }
 
-    /// When a message meets its fate: not while it is held, or stands before a
-    /// server that is stalled; a slow server takes its time.
+    /// Returns the time at which a message is delivered or lost, including any wait at a slow
+    /// receiver. Returns `None` while it is held or its receiver is paused.
     fn end_of(&self, flight: &Flight) -> Option<Time> {
         let receiver = match flight.id.to {
             Address::Server(id) => self.host(id),
@@ -103,7 +104,8 @@ impl World {
     }
 }
 
-/// Writes come first; they end one after the other.
+/// Appends a host's pending writes and deadlines to `all`. Writes complete in order and win ties
+/// with deadlines.
 fn at_host(place: u64, host: &Host, all: &mut Vec<Entry>) {
     let runs = !host.paused;
     let mut earliest = host.disk.next_done_at().filter(|_| runs);

@@ -1,5 +1,5 @@
-//! What clients are told, I21 to I23: each fires when the log does not explain an
-//! answer, and only when no other order does, either.
+//! Tests of the checks on client responses (I21 to I23). Linearizability fails only if neither the
+//! log order nor any other order explains the responses.
 
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ use crate::history::{End, Told};
 const ONE: ClientId = ClientId(1);
 const TWO: ClientId = ClientId(2);
 
-/// Clients that ask, a log that they write, and answers, one event each.
+/// Drives the checker with invocations, applied entries and responses, one per event.
 struct Fixture {
     checks: Checks,
     event: u64,
@@ -39,13 +39,13 @@ impl Fixture {
     fn begin(&mut self, invocation: &Invocation) -> u64 {
         let client = match invocation {
             Invocation::Command(command) => command.client(),
-            // Reads are client 2's in these stories.
+            // In these tests, client 2 issues all reads.
             Invocation::Read { .. } => TWO,
         };
         self.event().invoked(client, invocation)
     }
 
-    /// It is applied, as the next entry.
+    /// Applies the command as the next log entry.
     fn apply(&mut self, invocation: &Invocation) -> Index {
         let Invocation::Command(command) = invocation else {
             panic!("reads are no entries");
@@ -65,7 +65,7 @@ impl Fixture {
         self.event().answered(number, S1, answer);
     }
 
-    /// A whole write: it begins, is applied and answered.
+    /// Invokes, applies and completes a write.
     fn write(&mut self, client: ClientId, sequence: u64, value: &str) {
         let invocation = set(client, sequence, value);
         let number = self.begin(&invocation);
@@ -73,7 +73,7 @@ impl Fixture {
         self.answer(number, &done(index));
     }
 
-    /// A whole read, of the state after this entry.
+    /// Invokes and completes a read that returns the state after entry `applied`.
     fn read(&mut self, sequence: u64, value: Option<&str>, applied: u64) {
         let number = self.begin(&look(sequence, ReadMode::Index));
         self.answer(number, &told(value, applied));
@@ -145,7 +145,7 @@ fn answers_that_the_log_explains_need_no_search() {
     fixture.read(4, Some("2"), 3);
     let mode = ReadMode::Stale;
     let number = fixture.begin(&look(5, mode));
-    // Its client was told that this may be old.
+    // A stale read may return an old value.
     fixture.answer(number, &told(None, 0));
     assert_eq!(found(&fixture.checks), []);
     assert!(fixture.suspicions().is_empty());
@@ -180,10 +180,10 @@ fn i21_an_answered_command_took_effect() {
         sequence: 1,
     };
     assert_eq!(found(&fixture.checks), [(Property::ExactlyOnce, detail)]);
-    // Clients cannot tell: nobody has looked.
+    // The history is still linearizable, because no client has read the key.
     assert_eq!(fixture.suspicions()[0].explanation.told, Told::Linearizable);
     fixture.read(1, None, 0);
-    // Now they can, although this answer is what the log says.
+    // This read exposes the lost write, even though it agrees with the log.
     let detail = Detail::NoOrder {
         client: TWO,
         sequence: 1,
@@ -198,7 +198,7 @@ fn i21_a_repetition_gets_the_answer_of_its_first_entry() {
     let invocation = swap(ONE, 2, "1", "2");
     let number = fixture.begin(&invocation);
     fixture.apply(&invocation);
-    // The same request is an entry once more; nothing is swapped a second time.
+    // The retried request is appended again, but must not swap a second time.
     fixture.apply(&invocation);
     fixture.answer(number, &done(Index(3)));
     assert_eq!(of(&fixture.checks, Property::RealTimeOrder), []);
@@ -208,7 +208,7 @@ fn i21_a_repetition_gets_the_answer_of_its_first_entry() {
         record.effect.as_ref().map(|effect| effect.index),
         Some(Index(2))
     );
-    // A state machine without sessions would have said that it is not equal.
+    // A state machine without sessions would report a mismatch.
     let invocation = swap(ONE, 3, "2", "3");
     let number = fixture.begin(&invocation);
     fixture.apply(&invocation);
@@ -234,12 +234,12 @@ fn i22_writes_take_effect_in_the_order_in_which_they_are_seen() {
     let (one, two) = (set(ONE, 1, "1"), set(TWO, 1, "2"));
     let numbers = [fixture.begin(&one), fixture.begin(&two)];
     let (second, first) = (fixture.apply(&two), fixture.apply(&one));
-    // Both were under way at once: any order will do.
+    // The writes were concurrent, so either order is valid.
     fixture.answer(numbers[0], &done(first));
     fixture.answer(numbers[1], &done(second));
     assert_eq!(found(&fixture.checks), []);
-    // This one takes effect before another one that is answered before its client
-    // asks for it, as nothing can.
+    // An impossible history: this write takes effect before another write that completes before it
+    // is invoked.
     let early = set(TWO, 2, "3");
     fixture.apply(&early);
     fixture.write(ONE, 2, "4");
@@ -251,7 +251,7 @@ fn i22_writes_take_effect_in_the_order_in_which_they_are_seen() {
         index: Index(3),
         after: Index(4),
     };
-    // Clients cannot tell: nobody has looked.
+    // The history is still linearizable, because no client has read the key.
     assert_eq!(found(&fixture.checks), [(Property::RealTimeOrder, detail)]);
     assert_eq!(fixture.suspicions()[0].explanation.told, Told::Linearizable);
 }
@@ -284,7 +284,7 @@ fn i23_a_read_sees_what_was_answered_before_it() {
     let verdict = fixture.checks.linearizability(u64::MAX);
     assert_eq!(verdict.told, Told::NotLinearizable);
     assert_eq!(verdict.searched[0].1.order, [0, 1]);
-    // With too little time, nobody knows.
+    // With no search budget, the result is unknown.
     assert_eq!(fixture.checks.linearizability(0).told, Told::Unknown);
 }
 
@@ -304,14 +304,13 @@ fn i23_a_read_shows_the_state_that_it_names() {
     );
 }
 
-/// The log does not explain the answer, and another order does: clients cannot
-/// tell, and the history is linearizable.
+/// A response that contradicts the log is not a violation if another order explains it.
 #[test]
 fn i23_a_suspicion_may_be_false() {
     let mut fixture = Fixture::new();
     fixture.write(ONE, 1, "1");
     fixture.write(ONE, 2, "1");
-    // Too old a state, but the value is the same.
+    // The read sees an outdated index, but the value is the same.
     fixture.read(1, Some("1"), 1);
     assert_eq!(found(&fixture.checks), []);
     let [suspicion] = fixture.suspicions() else {
@@ -319,7 +318,7 @@ fn i23_a_suspicion_may_be_false() {
     };
     assert_eq!(suspicion.explanation.told, Told::Linearizable);
     assert_eq!(suspicion.operation, 2);
-    // From now on the log proves nothing for this key: what follows is searched.
+    // The log order no longer proves anything for this key, so later responses need a search.
     fixture.read(2, Some("1"), 2);
     let verdict = fixture.checks.linearizability(10_000);
     assert_eq!(verdict.told, Told::Linearizable);
@@ -330,13 +329,13 @@ fn i23_a_suspicion_may_be_false() {
     assert_eq!(of(&fixture.checks, Property::Linearizability).len(), 1);
 }
 
-/// What was explained by a write without an answer can become impossible by an
-/// answer that agrees with the log.
+/// A response that agrees with the log can rule out the order in which an abandoned write explained
+/// an earlier read.
 #[test]
 fn i23_an_honest_answer_can_give_the_lie_away() {
     let mut fixture = Fixture::new();
     fixture.write(ONE, 1, "1");
-    // Given up before it is an entry; somebody sees it all the same.
+    // The write is abandoned before it reaches the log, yet a read observes it.
     let lost = set(ONE, 2, "2");
     let number = fixture.begin(&lost);
     fixture.event().given_up(number);

@@ -1,4 +1,4 @@
-//! I1 to I6.
+//! Tests of the election properties (I1 to I6).
 
 use super::*;
 
@@ -9,7 +9,7 @@ fn i1_one_leader_per_term_is_fine_and_two_are_not() {
     wins(&mut checks, S2, S3, 2);
     checks.elected(S1, Term(1));
     assert_eq!(of(&checks, Property::ElectionSafety), []);
-    // The history form: the first one may be long gone.
+    // The check covers all of history: the first leader may have stepped down long ago.
     checks.elected(S3, Term(1));
     let detail = Detail::TwoLeaders {
         term: Term(1),
@@ -24,7 +24,7 @@ fn i2_one_vote_per_term_also_across_a_restart() {
     let mut checks = checks_of(3);
     votes(&mut checks, S3, S1, 1);
     votes(&mut checks, S3, S2, 2);
-    // The same vote again, as an answer to a repeated request.
+    // Repeating a vote in response to a retried request is allowed.
     votes(&mut checks, S3, S2, 2);
     assert_eq!(found(&checks), []);
     let view = seen(&checks, S3, 2, Role::Follower);
@@ -39,7 +39,6 @@ fn i2_one_vote_per_term_also_across_a_restart() {
     assert_eq!(found(&checks), [(Property::OneVotePerTerm, detail)]);
 }
 
-/// A candidate's own vote counts as one.
 #[test]
 fn i2_a_candidate_has_voted_for_itself() {
     let mut checks = checks_of(3);
@@ -105,7 +104,7 @@ fn i4_a_vote_goes_to_a_log_that_is_as_up_to_date() {
     asks(&mut checks, S1, S3, 3, position(2, 2));
     asks(&mut checks, S1, S3, 4, position(1, 4));
     assert_eq!(of(&checks, Property::UpToDateVote), []);
-    // A longer log of an older term is less up to date (§5.4.1).
+    // A longer log with an older last term is less up to date (§5.4.1).
     asks(&mut checks, S2, S3, 5, position(7, 1));
     let detail = Detail::VoteForOutdated {
         voter: S3,
@@ -116,8 +115,8 @@ fn i4_a_vote_goes_to_a_log_that_is_as_up_to_date() {
     assert_eq!(of(&checks, Property::UpToDateVote), [detail]);
 }
 
-/// A request that is refused changes nothing, and a repeated one that is late
-/// meets a log that has grown.
+/// A late duplicate request may find that the voter's log has grown. It does not change the vote,
+/// so it is not checked.
 #[test]
 fn i4_only_the_grant_itself_counts() {
     let mut checks = checks_of(3);
@@ -135,7 +134,7 @@ fn i5_a_leader_needs_a_majority_of_votes_that_reached_it() {
     votes(&mut checks, S3, S1, 1);
     checks.elected(S1, Term(1));
     assert_eq!(found(&checks), []);
-    // The same vote twice counts once.
+    // A duplicate vote counts only once.
     votes(&mut checks, S2, S2, 2);
     votes(&mut checks, S3, S2, 2);
     votes(&mut checks, S3, S2, 2);
@@ -152,7 +151,7 @@ fn i5_a_leader_needs_a_majority_of_votes_that_reached_it() {
     );
 }
 
-/// Votes of an older term that arrive late are none of this one.
+/// Delayed votes from an older term do not count toward the current one.
 #[test]
 fn i5_votes_of_another_term_do_not_count() {
     let mut checks = checks_of(3);
@@ -184,7 +183,7 @@ fn i6_terms_never_go_back_and_are_durable_before_they_are_spoken() {
     checks.sent(&reply(3));
     let view = seen(&checks, S1, 4, Role::Follower);
     observe(&mut checks, S1, view);
-    // It crashes before term 4 is on its disk.
+    // The server crashes before it persists term 4.
     let view = seen(&checks, S1, 3, Role::Follower);
     checks.restarted(S1, view, &own);
     assert_eq!(found(&checks), []);

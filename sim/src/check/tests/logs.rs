@@ -1,4 +1,4 @@
-//! I7 to I12.
+//! Tests of the log and commitment properties (I7 to I12).
 
 use super::*;
 
@@ -9,7 +9,7 @@ fn i7_a_follower_may_truncate_and_a_leader_may_not() {
     checks.log_changed(S1, Term(1), false, Index(1), &old);
     checks.log_changed(S1, Term(2), false, Index(2), &[entry(2, 2)]);
     checks.log_changed(S1, Term(3), true, Index(3), &[entry(3, 3)]);
-    // What is written a second time as it was is no change.
+    // Rewriting identical entries is not a change.
     let same = [entry(2, 2), entry(3, 3), entry(4, 3)];
     checks.log_changed(S1, Term(3), true, Index(2), &same);
     assert_eq!(found(&checks), []);
@@ -62,8 +62,8 @@ fn i9_what_a_server_takes_for_committed_is_stored_by_a_quorum_in_its_own_term() 
     assert_eq!(found(&checks), [(Property::CommitJustified, detail)]);
 }
 
-/// Figure 8: a majority has the entry of term 1, and the leader of term 3 must not
-/// commit it by counting. The alarm comes with the commit, not with the harm.
+/// Figure 8: a majority stores the entry from term 1, but the leader of term 3 must not commit it
+/// by counting replicas. The check fails at the commit, before any entry is lost.
 #[test]
 fn i9_flags_figure_8_at_the_commit() {
     let mut checks = checks_of(3);
@@ -74,7 +74,7 @@ fn i9_flags_figure_8_at_the_commit() {
     assert_eq!(of(&checks, Property::CommitJustified).len(), 1);
 }
 
-/// Another entry than the committed one is not justified by its index.
+/// A commit index is unjustified if the server holds a different entry at that index.
 #[test]
 fn i9_compares_the_log_and_not_only_its_length() {
     let mut checks = checks_of(3);
@@ -123,17 +123,17 @@ fn i11_a_later_leader_needs_what_a_quorum_stored_in_its_own_term() {
     assert_eq!(found(&checks), [(Property::LeaderCompleteness, detail)]);
 }
 
-/// An entry of an older term is not committed by counting, and with one of the
-/// leader's own term it is.
+/// Counting replicas does not commit an entry from an older term. Committing an entry from the
+/// leader's own term does.
 #[test]
 fn i11_an_entry_of_an_older_term_is_committed_by_a_newer_one() {
     let mut checks = checks_of(3);
     store(&mut checks, S1, 1, &[entry(1, 1)]);
-    // The leader of term 3 copies the old entry: that does not commit it.
+    // The leader of term 3 replicates the old entry, which does not commit it.
     store(&mut checks, S2, 3, &[entry(1, 1)]);
     wins(&mut checks, S3, S1, 4);
     assert_eq!(found(&checks), []);
-    // With an entry of its own term it does.
+    // Replicating an entry from the current term commits both.
     store(&mut checks, S1, 5, &[entry(2, 5)]);
     store(&mut checks, S2, 5, &[entry(2, 5)]);
     wins(&mut checks, S3, S2, 6);
@@ -146,8 +146,8 @@ fn i11_an_entry_of_an_older_term_is_committed_by_a_newer_one() {
     assert_eq!(found(&checks), [(Property::LeaderCompleteness, detail)]);
 }
 
-/// A leader of an old term commits after a later leader was elected without
-/// the entry: found although the election came first.
+/// The leader of an old term commits an entry after a later leader was elected without it. The
+/// violation is found even though the election came first.
 #[test]
 fn i11_a_late_commit_is_checked_against_elections_that_were_before_it() {
     let mut checks = checks_of(3);
@@ -169,10 +169,10 @@ fn i12_committed_entries_are_not_removed() {
     let mut checks = checks_of(3);
     store(&mut checks, S1, 1, &[entry(1, 1), entry(2, 1)]);
     store(&mut checks, S2, 1, &[entry(1, 1)]);
-    // Entry 2 is on one server only.
+    // Entry 2 is on only one server.
     store(&mut checks, S1, 2, &[entry(2, 2)]);
     assert_eq!(found(&checks), []);
-    // Entry 1 is committed, whether the server knows it or not.
+    // Entry 1 is committed, whether or not this server knows it.
     checks.log_changed(S2, Term(2), false, Index(1), &[entry(1, 2)]);
     let detail = Detail::CommittedRemoved {
         server: S2,
@@ -183,9 +183,9 @@ fn i12_committed_entries_are_not_removed() {
     assert_eq!(found(&checks), [(Property::NoCommittedTruncation, detail)]);
 }
 
-/// The naive form, which asks only whether the entry is committed by now, would
-/// alarm here: a message of a leader of term 2 reaches a paused server long after
-/// a leader of term 3 committed, with others, what the server has to remove.
+/// A naive check of whether the entry is committed by now would be a false positive here. A message
+/// from the leader of term 2 makes a paused server remove an entry that the leader of term 3 has
+/// since committed on other servers.
 #[test]
 fn i12_a_late_leader_may_remove_what_was_committed_after_it() {
     let mut checks = checks_of(5);
@@ -199,7 +199,7 @@ fn i12_a_late_leader_may_remove_what_was_committed_after_it() {
     assert_eq!(of(&checks, Property::NoCommittedTruncation), []);
 }
 
-/// What the server itself takes for committed must stay, even if it is wrong.
+/// A server must keep the entries up to its own commit index, even if that index is wrong.
 #[test]
 fn i12_a_server_keeps_what_it_knows_to_be_committed() {
     let mut checks = checks_of(3);

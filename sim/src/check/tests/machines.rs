@@ -1,4 +1,4 @@
-//! I13 and I20 to I24.
+//! Tests of the state machine, snapshot, exactly-once and abort checks (I13, I20, I21 and I24).
 
 use super::*;
 use crate::check::SnapshotFault;
@@ -12,7 +12,7 @@ fn i13_state_machines_apply_the_same_entries_and_come_to_the_same_state() {
     checks.applied(S1, &entry(1, 1), changes(), 10);
     checks.applied(S2, &entry(1, 1), changes(), 10);
     checks.applied(S1, &entry(2, 1), changes(), 20);
-    // After a restart a server applies from the beginning.
+    // After a restart, a server reapplies its log from the beginning.
     checks.restarted(S1, Seen::default(), &configuration(&[1, 2, 3]));
     checks.applied(S1, &entry(1, 1), changes(), 10);
     assert_eq!(found(&checks), []);
@@ -31,7 +31,7 @@ fn i13_state_machines_apply_the_same_entries_and_come_to_the_same_state() {
     assert_eq!(found(&checks), [(Property::StateMachineSafety, detail)]);
 }
 
-/// A witness has no state, and a server that once was one lacks some.
+/// A witness has no state machine, and that of a former witness is incomplete.
 #[test]
 fn i13_witnesses_are_not_asked_for_their_state() {
     let mut checks = checks_of(3);
@@ -56,7 +56,7 @@ fn snapshot(index: u64, term: u64) -> Snapshot {
     }
 }
 
-/// Servers 1 and 2 have two entries, and server 1 applied them.
+/// Returns a checker in which servers 1 and 2 store two entries, and server 1 has applied them.
 fn with_two_entries() -> Checks {
     let mut checks = checks_of(3);
     for server in [S1, S2] {
@@ -103,7 +103,7 @@ fn i20_a_snapshot_is_what_the_committed_log_made() {
     assert_eq!(taken(&other, 20), Some(SnapshotFault::Configuration));
 }
 
-/// A duplicated or delayed snapshot must not take a server back.
+/// A duplicated or delayed snapshot must not roll a server back.
 #[test]
 fn i20_installing_never_lowers_what_is_applied() {
     let mut checks = with_two_entries();
@@ -119,12 +119,11 @@ fn i20_installing_never_lowers_what_is_applied() {
     assert_eq!(fault(&checks), Some(SnapshotFault::LowersIndices));
 }
 
-/// A log that goes on after the snapshot must be the one that the snapshot
-/// ends.
+/// Entries retained after a snapshot must extend the log that the snapshot covers.
 #[test]
 fn i20_a_retained_suffix_matches() {
     let mut checks = with_two_entries();
-    // The same last term at the same index, with another history before it.
+    // This log has the same term at the snapshot's last index, but a different prefix.
     let other = [entry_of(1, 1, "b"), entry(2, 1), entry(3, 1)];
     checks.log_changed(S3, Term(1), false, Index(1), &other);
     checks.installed(S3, &snapshot(2, 1));
@@ -147,17 +146,16 @@ fn i21_a_command_changes_the_state_once() {
         sequence: 1,
         index: Index(index),
     };
-    // A server whose table of sessions got lost repeats it.
+    // A server that lost its session table applies the duplicate again.
     let mut lost = checks.clone();
     lost.applied(S2, &repeated(2), changes(), 11);
     assert_eq!(of(&lost, Property::ExactlyOnce), [detail(2)]);
-    // Nobody has such a table.
+    // The first server to apply this entry also fails to deduplicate it.
     checks.applied(S1, &repeated(3), changes(), 12);
     assert_eq!(found(&checks), [(Property::ExactlyOnce, detail(3))]);
 }
 
-/// A repetition gets the first answer, or none when the client has said that it has
-/// that.
+/// A duplicate gets the original response, unless the client has already acknowledged receiving it.
 #[test]
 fn i21_a_repetition_gets_the_first_answer() {
     let command = |index, sequence, unanswered| {
@@ -178,7 +176,7 @@ fn i21_a_repetition_gets_the_first_answer() {
         outcome: 7,
         ..repeats()
     };
-    // Two commands are under way at once, and the second arrives first.
+    // Two commands are in flight at once, and the second arrives first.
     let mut checks = checks_of(3);
     checks.applied(S1, &command(1, 2, 1), changes(), 1);
     checks.applied(S1, &command(2, 1, 1), changes(), 2);
@@ -194,7 +192,7 @@ fn i21_a_repetition_gets_the_first_answer() {
         checks.applied(S1, &command(4, 1, 1), wrong, 2);
         assert_eq!(found(&checks), [(Property::ExactlyOnce, detail)]);
     }
-    // The log says that it has the answer to the first.
+    // This command acknowledges the response to the first one.
     checks.applied(S1, &command(4, 3, 2), changes(), 3);
     checks.applied(S1, &command(5, 1, 1), forgotten, 3);
     assert_eq!(found(&checks), []);

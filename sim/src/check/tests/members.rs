@@ -1,4 +1,5 @@
-//! I18 and I19, and what configurations mean for the others.
+//! Tests of the membership properties (I18 and I19), and of how configurations affect the other
+//! checks.
 
 use super::*;
 use crate::check::ConfigurationRule;
@@ -18,7 +19,7 @@ fn joint(before: &[u64], after: &[u64]) -> Configuration {
     Configuration::joint(members(before), members(after), Leave::Automatic)
 }
 
-/// Four servers, of which the first three begin; server 1 leads term 1 and has
+/// Returns a checker for three voters and one joining server. Server 1 leads term 1 and has
 /// committed its first entry.
 fn led() -> Checks {
     let all = configuration(&[1, 2, 3]);
@@ -60,7 +61,7 @@ fn i18_one_change_at_a_time() {
     let next = change(3, 1, &configuration(&[1, 2, 3]));
     proposes(&mut early, S1, 1, &next);
     assert_eq!(rule(&early), Some(ConfigurationRule::OneAtATime));
-    // Committed by a majority of the new four.
+    // A majority of the four new voters commits the change.
     checks.log_durable(S1, Term(1), Index(2), std::slice::from_ref(&bigger));
     for server in [S2, S3] {
         store(&mut checks, server, 1, &[entry(1, 1), bigger.clone()]);
@@ -76,8 +77,8 @@ fn i18_one_voter_at_a_time() {
     assert_eq!(rule(&checks), Some(ConfigurationRule::OneVoter));
 }
 
-/// The counterexample of 2015: a new leader may not know of a change that another
-/// one began.
+/// The single-server change bug found in 2015: a new leader may not know about a change that its
+/// predecessor began.
 #[test]
 fn i18_an_entry_of_the_own_term_comes_first() {
     let mut checks = led();
@@ -118,7 +119,7 @@ fn i18_a_joint_configuration_ends_when_it_is_committed() {
     assert_eq!(found(&checks), []);
 }
 
-/// A configuration counts from the append on, and not when it is removed.
+/// A configuration takes effect when it is appended, and is reverted when it is truncated.
 #[test]
 fn i18_the_latest_configuration_in_the_log_counts() {
     let (three, four) = (configuration(&[1, 2, 3]), configuration(&[1, 2, 3, 4]));
@@ -139,13 +140,13 @@ fn i18_the_latest_configuration_in_the_log_counts() {
     let mut late = checks.clone();
     assert_eq!(look(&mut late, &four), counts);
     assert_eq!(look(&mut checks, &three), None);
-    // A restart goes back to what the disk holds, which is nothing.
+    // A restart reverts to the log on disk, which is empty.
     let mut late = checks.clone();
     late.restarted(S3, Seen::default(), &four);
     assert_eq!(rule(&late), counts);
 }
 
-/// A leader needs both halves of a joint configuration.
+/// A leader needs a quorum in both halves of a joint configuration.
 #[test]
 fn i5_both_halves_must_vote() {
     let mut checks = led();
@@ -163,7 +164,7 @@ fn i5_both_halves_must_vote() {
     assert_eq!(of(&checks, Property::LeadershipQuorum).len(), 1);
 }
 
-/// With fewer voters, what was not committed may be, from the append on.
+/// Appending a smaller configuration can immediately commit earlier entries.
 #[test]
 fn i9_a_smaller_configuration_counts_for_entries_before_it() {
     let all = configuration(&[1, 2, 3, 4]);
@@ -190,8 +191,8 @@ fn i9_a_smaller_configuration_counts_for_entries_before_it() {
     assert_eq!(found(&checks), []);
 }
 
-/// The two changes of the counterexample of 2015: each is one step from what is
-/// committed, and together they are two.
+/// The two changes from the 2015 bug: each differs from the committed configuration by one voter,
+/// but they differ from each other by two.
 #[test]
 fn i19_warns_of_two_configurations_that_need_not_meet() {
     let four = configuration(&[1, 2, 3, 4]);
@@ -237,7 +238,7 @@ fn i19_warns_of_two_configurations_that_need_not_meet() {
     );
 }
 
-/// Against brute force: whether two quorums can be disjoint.
+/// Compares the disjoint-quorum formula with a brute-force enumeration.
 #[test]
 fn i19_agrees_with_trying_all_quorums() {
     let sets = |ids: u32| -> Vec<u64> { (1..=6).filter(|id| ids >> id & 1 == 1).collect() };

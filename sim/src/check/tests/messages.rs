@@ -1,4 +1,4 @@
-//! I14 to I17.
+//! Tests of the index order and replication properties (I14 to I17).
 
 use super::*;
 use crate::check::Followed;
@@ -79,7 +79,7 @@ fn i15_what_is_acknowledged_is_durable() {
     store(&mut checks, S2, 1, &[entry(1, 1)]);
     accepts(&mut checks, S2, S1, 1, 1);
     assert_eq!(found(&checks), []);
-    // In memory it is, and a crash would lose it.
+    // The entry is only in memory, so a crash would lose it.
     checks.log_changed(S2, Term(1), false, Index(2), &[entry(2, 1)]);
     accepts(&mut checks, S2, S1, 1, 2);
     let detail = Detail::AckUntrue {
@@ -91,7 +91,7 @@ fn i15_what_is_acknowledged_is_durable() {
     assert_eq!(found(&checks), [(Property::AckTruthful, detail)]);
 }
 
-/// A follower with a longer log of another history may not claim its length.
+/// A follower with a longer, conflicting log must not acknowledge its full length.
 #[test]
 fn i15_what_is_acknowledged_is_what_the_leader_has() {
     let mut checks = checks_of(3);
@@ -105,7 +105,7 @@ fn i15_what_is_acknowledged_is_what_the_leader_has() {
     assert_eq!(of(&checks, Property::AckTruthful).len(), 1);
 }
 
-/// The leader may have moved on, or lost its log, when a late answer leaves.
+/// By the time a late acknowledgement is sent, the leader may have stepped down or lost entries.
 #[test]
 fn i15_a_late_answer_is_judged_by_what_its_leader_had() {
     let mut checks = checks_of(3);
@@ -175,7 +175,7 @@ fn i16_a_leader_counts_what_was_acknowledged_in_its_term() {
     assert_eq!(broken(3, 1), []);
 }
 
-/// What was acknowledged to a leader of another term counts for nothing.
+/// Acknowledgements from an earlier term do not justify a match index.
 #[test]
 fn i16_acknowledgements_belong_to_their_term() {
     let mut checks = checks_of(3);

@@ -1,17 +1,19 @@
-//! The natural but wrong forms of some properties. Each is written down here, and
-//! would raise an alarm on a run that is legal; the form that is checked does not.
+//! Plausible but incorrect formulations of some properties.
+//!
+//! Each test shows a legal run that the naive formulation would reject, and that the checker
+//! accepts.
 
 use super::*;
 
-/// Leader Completeness without the condition on terms asks an elected leader for
-/// everything committed so far. A delayed vote can elect a leader of an *older*
-/// term after a later one has committed, which is legal.
+/// Without its condition on terms, Leader Completeness would require a new leader to have every
+/// entry committed so far. But a delayed vote can legally elect a leader for an *older* term after
+/// a later term has committed entries.
 #[test]
 fn a_leader_of_an_older_term_need_not_have_what_later_terms_committed() {
     let mut checks = checks_of(3);
     store(&mut checks, S1, 3, &[entry(1, 3)]);
     store(&mut checks, S2, 3, &[entry(1, 3)]);
-    // The votes of term 2 were given before, and the last one arrives only now.
+    // The votes for term 2 were cast earlier, and the last one arrives only now.
     votes(&mut checks, S3, S3, 2);
     let late = message(S2, S3, 2, Body::RequestVoteReply { granted: true });
     checks.record_mut(S2).hard_state = vote(2, S3);
@@ -28,17 +30,17 @@ fn a_leader_of_an_older_term_need_not_have_what_later_terms_committed() {
     assert_eq!(found(&checks), []);
 }
 
-/// "If i voted for j, then what i has committed is a prefix of j's log" is no
-/// invariant: i may learn of a commit after its vote, from the leader of that very
-/// term or of a later one, that j will never have led with.
+/// "If i voted for j, then the entries that i has committed are a prefix of j's log" is not an
+/// invariant. After voting, i may learn of a commit from a different leader, in that term or a
+/// later one.
 #[test]
 fn what_a_voter_has_committed_need_not_be_in_the_log_of_whom_it_voted_for() {
     let mut checks = checks_of(3);
-    // Server 3 votes for server 1 in term 1, which never wins.
+    // Server 3 votes for server 1 in term 1, but server 1 never becomes leader.
     votes(&mut checks, S1, S1, 1);
     votes(&mut checks, S3, S1, 1);
-    // Server 2 wins term 2 and commits an entry; server 3 learns of it. Its vote of
-    // term 2 is server 2's, but that of term 1 is still in the history.
+    // Server 2 wins term 2 and commits an entry, which server 3 learns about. Server 3 voted for
+    // server 2 in term 2, but its vote from term 1 is still in the history.
     wins(&mut checks, S2, S3, 2);
     store(&mut checks, S2, 2, &[entry(1, 2)]);
     store(&mut checks, S3, 2, &[entry(1, 2)]);
@@ -61,9 +63,8 @@ fn what_a_voter_has_committed_need_not_be_in_the_log_of_whom_it_voted_for() {
     assert_eq!(found(&checks), []);
 }
 
-/// Comparing only leaders that lead at the same time misses two leaders of one
-/// term, and comparing leaders of different terms accuses a deposed leader that does
-/// not know it yet.
+/// Counting simultaneous leaders is wrong in both directions. It misses two successive leaders of
+/// one term, and it flags a deposed leader that has not seen the new term yet.
 #[test]
 fn two_leaders_at_once_are_legal_and_two_of_one_term_never_are() {
     let leaders = |checks: &Checks| {
@@ -87,8 +88,8 @@ fn two_leaders_at_once_are_legal_and_two_of_one_term_never_are() {
     assert_eq!(of(&checks, Property::ElectionSafety).len(), 1);
 }
 
-/// commitIndex is volatile (Figure 2): it goes back in a restart. Only within an
-/// incarnation must it not.
+/// The commit index is volatile (Figure 2), so it may decrease across a restart. It is monotonic
+/// only while the server is running.
 #[test]
 fn commit_index_may_go_back_in_a_restart() {
     let mut checks = checks_of(1);
@@ -109,10 +110,9 @@ fn commit_index_may_go_back_in_a_restart() {
     assert_eq!(found(&checks), []);
 }
 
-/// An entry that is committed late, by a leader of an older term, after a later
-/// leader was elected that has it: "committed now, so committed in the highest term
-/// there is" would then ask only the leaders after that. The term of a commit is
-/// the entry's own.
+/// The leader of an old term commits an entry after a later leader was elected. Attributing the
+/// commit to the highest existing term would exempt that later leader from Leader Completeness, so
+/// it must be attributed to the entry's own term.
 #[test]
 fn a_commit_belongs_to_the_term_of_its_entry() {
     let mut checks = checks_of(5);
@@ -120,15 +120,15 @@ fn a_commit_belongs_to_the_term_of_its_entry() {
     assert_eq!(five.voters().len(), 5);
     store(&mut checks, S1, 1, &[entry(1, 1)]);
     store(&mut checks, S2, 1, &[entry(1, 1)]);
-    // Server 2 has the entry and wins term 2, while it is not committed yet.
+    // Server 2 has the entry and wins term 2 before the entry is committed.
     votes(&mut checks, ServerId(4), S2, 2);
     wins(&mut checks, S2, ServerId(5), 2);
-    // Server 3 hears of it from the leader of term 1, late.
+    // Server 3 receives the entry late, from the leader of term 1.
     store(&mut checks, S3, 1, &[entry(1, 1)]);
     assert_eq!(checks.committed.last(), Index(1));
     assert_eq!(checks.committed.latest_term(), Term(1));
     assert_eq!(found(&checks), []);
-    // A leader of term 2 that lacked it would have been found by that.
+    // A leader of term 2 that lacked the entry would now be reported.
     let empty = std::sync::Arc::new(crate::check::records::Log::default());
     assert_eq!(
         checks.committed.missing(&empty, Term(2)),
@@ -136,8 +136,8 @@ fn a_commit_belongs_to_the_term_of_its_entry() {
     );
 }
 
-/// A follower's acknowledgement may come after its leader has been deposed and has
-/// lost the entry: what counts is what the leader of that term had.
+/// An acknowledgement may be sent after its leader was deposed. It must be compared with the log of
+/// that term's leader, not the current leader's.
 #[test]
 fn a_match_index_is_compared_with_its_own_term_only() {
     let mut checks = checks_of(3);

@@ -1,4 +1,4 @@
-//! Reading actions, and whom and which message they mean.
+//! Parsers for actions, server selectors and message IDs.
 
 use raftworks_core::{Index, ServerId, Term};
 
@@ -129,7 +129,7 @@ fn read(line: &mut Line<'_>) -> Parsed<Action> {
 
 fn compare_and_set(line: &mut Line<'_>) -> Parsed<Action> {
     let key = value_text(line, Limit::Key)?;
-    // In quotation marks it is a value like any other.
+    // Only the bare keyword means "no value". In quotes, it is an ordinary string.
     let expected = if line.take_word(NOTHING) {
         None
     } else {
@@ -145,14 +145,14 @@ fn compare_and_set(line: &mut Line<'_>) -> Parsed<Action> {
     })
 }
 
-/// Whether `duplicate` is followed by `request` alone, and not by which one: then
-/// the reader's client sends its last request again.
+/// Returns whether `duplicate` is followed by `request` without a message number. That form resends
+/// the user's last request.
 fn is_request_of_the_reader(line: &Line<'_>) -> bool {
     let next = line.peek_second();
     line.peek_word() == Some("request") && matches!(next, None | Some(Token::Word("to")))
 }
 
-/// Who is asked, if somebody is named after this word.
+/// Parses an optional clause consisting of `word` and a selector, such as `to 3`.
 fn asked(line: &mut Line<'_>, word: &'static str) -> Parsed<Option<Selector>> {
     if line.take_word(word) {
         return Ok(Some(one(line)?));
@@ -213,7 +213,7 @@ fn address(line: &mut Line<'_>) -> Parsed<Address> {
     Ok(Address::Server(server(line)?))
 }
 
-/// Two ends, and whether both directions are meant.
+/// Parses `a -> b` or `a <-> b`. The flag is true for the bidirectional form.
 pub(super) fn ends(line: &mut Line<'_>) -> Parsed<(Selector, Selector, bool)> {
     let from = selector(line)?;
     let both = line.take_sign("<->");
@@ -252,7 +252,8 @@ pub(super) fn link_change(line: &mut Line<'_>) -> Parsed<LinkChange> {
     }
 }
 
-/// Servers, by one word or several: `crash leader 3`. A name comes first, or stands alone.
+/// Parses one or more selectors as their union, as in `crash leader 3`. Only the first may be a
+/// name.
 pub(super) fn selector(line: &mut Line<'_>) -> Parsed<Selector> {
     let goes_on = |word: &str| {
         let is_selector = SELECTORS.iter().any(|(name, _)| *name == word);
@@ -271,7 +272,7 @@ pub(super) fn selector(line: &mut Line<'_>) -> Parsed<Selector> {
     })
 }
 
-/// Servers, by one word.
+/// Parses a single selector.
 fn one(line: &mut Line<'_>) -> Parsed<Selector> {
     if line.take_word("server") {
         return Ok(Selector::Server(server(line)?));

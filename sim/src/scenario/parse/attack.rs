@@ -1,4 +1,4 @@
-//! Reading what an attacker does.
+//! Parsers for the actions of a network attacker.
 
 use raftworks_core::Term;
 
@@ -11,10 +11,10 @@ use crate::scenario::expected::{Limit, Thing};
 use crate::scenario::lex::{Line, Token};
 use crate::scenario::words::{KINDS, kind_word};
 
-/// What an administrator asks for.
+/// Keywords that start a membership change.
 const CHANGES: [&str; 5] = ["add", "remove", "reconfigure", "leave", "quorums"];
 
-/// What follows the first word.
+/// Parses the arguments of the attack named by `verb`.
 pub(super) fn attack(verb: &str, line: &mut Line<'_>) -> Parsed<Attack> {
     Ok(match verb {
         "tap" => {
@@ -49,12 +49,13 @@ pub(super) fn attack(verb: &str, line: &mut Line<'_>) -> Parsed<Attack> {
     })
 }
 
-/// Whether the latest message of a kind is meant, and none by its name.
+/// Returns whether the next tokens are a message filter (`append from …`) rather than a message ID
+/// (`append 3 from …`).
 pub(super) fn is_passing(line: &Line<'_>) -> bool {
     line.peek_second() == Some(&Token::Word("from"))
 }
 
-/// Messages between servers: `append from 1 to 2`.
+/// Parses a filter for messages between servers, such as `append from 1 to 2`.
 fn passing(line: &mut Line<'_>) -> Parsed<Passing> {
     let between_servers = |kind| !matches!(kind, MessageKind::Request | MessageKind::Response);
     let kinds: Vec<_> = KINDS
@@ -73,7 +74,7 @@ fn ends(kind: MessageKind, line: &mut Line<'_>) -> Parsed<Passing> {
     Ok(Passing { kind, from, to })
 }
 
-/// Messages that can be forged, and what they say then.
+/// Parses a filter for a forgeable kind of message, followed by the forged contents.
 fn lie(line: &mut Line<'_>) -> Parsed<(Passing, Lie)> {
     let kinds = FORGED_KINDS.map(|kind| (kind_word(kind), kind));
     let kind = line.need_one_of(Thing::ForgedKind, &kinds)?;

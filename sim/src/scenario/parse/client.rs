@@ -1,4 +1,4 @@
-//! Reading what a client that acts by itself is like.
+//! Parser for `client` lines, which configure a client's workload.
 
 use super::action::server;
 use super::value::{percentage, span, time};
@@ -10,23 +10,22 @@ use crate::scenario::lex::Line;
 use crate::scenario::words::{CLIENT_WORDS, READ_MODES, SPREADS};
 use crate::workload::{ClientSettings, MAX_KEYS};
 
-/// How many operations a client has under way at most, when it waits for no
-/// answer and nothing else is said.
+/// Default limit on the concurrent operations of an open-loop client.
 const OUTSTANDING: u32 = 8;
 const MAX_OUTSTANDING: u32 = 1_000;
 
-/// What follows the word `client`.
+/// Parses the clauses after the `client` keyword.
 pub(super) fn client(line: &mut Line<'_>) -> Parsed<ClientSettings> {
     let mut client = ClientSettings::default();
     let mut waits = false;
-    // Nothing is said twice.
+    // Each clause may appear at most once.
     let mut free = CLIENT_WORDS.to_vec();
     while !line.is_done() {
         let word = line.peek_word().unwrap_or_default();
         let contradicts = (word == "every" && waits) || (word == "pause" && client.open.is_some());
         if contradicts || !free.contains(&word) {
             let mut error = line.expected_one_of(Thing::AboutClient, &free);
-            // What may follow `reads` and `keys` could be meant, too.
+            // The word may also be a misspelled argument of `reads` or `keys`.
             let modes = READ_MODES.iter().map(|&(mode, _)| mode);
             let words: Vec<&str> = modes.chain(SPREADS.iter().map(|&(word, _)| word)).collect();
             error.nearest = error.nearest.or_else(|| nearest(word, &words));
@@ -68,7 +67,7 @@ pub(super) fn client(line: &mut Line<'_>) -> Parsed<ClientSettings> {
     Ok(client)
 }
 
-/// One of these words, if it stands here.
+/// Consumes one of the keywords in `words`, if present, and returns its value.
 fn one_of<T: Copy>(line: &mut Line<'_>, words: &[(&'static str, T)]) -> Option<T> {
     line.want(words.iter().map(|&(word, _)| word));
     let named = line.peek_word()?;

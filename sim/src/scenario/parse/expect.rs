@@ -1,4 +1,4 @@
-//! Reading expectations: a condition, where it is looked at, and when.
+//! Parser for `expect` lines: a condition, the servers it applies to, and a time constraint.
 
 use raftworks_core::{Index, Term, Time};
 
@@ -16,12 +16,12 @@ use crate::scenario::lex::{Line, Token};
 use crate::scenario::words::{CONDITIONS, COUNTS};
 use crate::scenario::{Condition, Expectation, Timing, Where};
 
-/// What follows the word `expect`.
+/// Parses the rest of a line after the `expect` keyword.
 pub(super) fn expectation(line: &mut Line<'_>) -> Parsed<Expectation> {
     line.want(["always", "never", "violates"]);
     line.want(COUNTS.map(|(word, _)| word));
     let (condition, timing) = match line.peek_word() {
-        // A key may have any of these names.
+        // A word followed by `=` is a key, even if it is spelled like a keyword.
         _ if matches!(line.peek_second(), Some(Token::Sign("="))) => sometime(line)?,
         Some("violates") => violated(line)?,
         Some("always") => {
@@ -59,7 +59,7 @@ fn sometime(line: &mut Line<'_>) -> Parsed<(Condition, Timing)> {
     Ok((condition, timing))
 }
 
-/// `violates log-matching also state-machine-safety by 2s`.
+/// Parses an expected violation, such as `violates log-matching also state-machine-safety by 2s`.
 fn violated(line: &mut Line<'_>) -> Parsed<(Condition, Timing)> {
     line.skip();
     if line.take_word("any") {
@@ -78,7 +78,7 @@ fn violated(line: &mut Line<'_>) -> Parsed<(Condition, Timing)> {
     Ok((Condition::Violated { property, also }, by))
 }
 
-/// A property by its word or number, or by its name in quotation marks.
+/// Parses a property given by its key, its number or its quoted name.
 fn property(line: &mut Line<'_>) -> Parsed<Property> {
     let words = PROPERTIES.map(Property::key);
     line.want(words);
@@ -97,7 +97,7 @@ fn property(line: &mut Line<'_>) -> Parsed<Property> {
     })
 }
 
-/// `exactly 2 elections by 3`.
+/// Parses an event count, such as `exactly 2 elections by 3`.
 fn happens(line: &mut Line<'_>) -> Parsed<Condition> {
     let how_often = line.need_one_of(Thing::HowOften, &COUNTS)?;
     let times = line.need(Thing::Times, |word| word.parse().ok())?;
@@ -115,7 +115,7 @@ fn deadline(line: &mut Line<'_>) -> Parsed<Time> {
     Ok(time)
 }
 
-/// `from 1s to 2s`.
+/// Parses a time interval, such as `from 1s to 2s`.
 fn window(line: &mut Line<'_>) -> Parsed<(Time, Time)> {
     line.need_word("from")?;
     let from = time(line)?;
@@ -169,7 +169,8 @@ fn condition(line: &mut Line<'_>) -> Parsed<Condition> {
     })
 }
 
-/// `on` and servers means each of them; whoever means less says so.
+/// Parses an optional `on …` clause. A plain selector requires all matching servers, and no clause
+/// means any server.
 fn place(line: &mut Line<'_>) -> Parsed<Where> {
     if !line.take_word("on") {
         return Ok(Where::Any(Selector::All));

@@ -1,4 +1,4 @@
-//! Reading faults of links, servers, disks and clocks.
+//! Parsers for link, server, disk and clock faults.
 
 use raftworks_core::Index;
 
@@ -11,7 +11,7 @@ use crate::scenario::expected::Thing;
 use crate::scenario::lex::Line;
 use crate::scenario::words::{CLOCK_WORDS, DISK_WORDS};
 
-/// What follows the word `crash`.
+/// Parses the arguments of `crash`.
 pub(super) fn crash(line: &mut Line<'_>) -> Parsed<Action> {
     let who = selector(line)?;
     let mut keeps = Keeps {
@@ -31,7 +31,7 @@ pub(super) fn crash(line: &mut Line<'_>) -> Parsed<Action> {
     Ok(Action::Fault(Fault::Crash { who, keeps }))
 }
 
-/// What follows the first word of any other fault.
+/// Parses the arguments of the fault named by `verb`, other than `crash`.
 pub(super) fn fault(verb: &str, line: &mut Line<'_>) -> Parsed<Fault> {
     Ok(match verb {
         "clog" => {
@@ -115,7 +115,8 @@ fn clock(line: &mut Line<'_>) -> Parsed<ClockFault> {
     })
 }
 
-/// A rate as a percentage with one decimal, at most ten times the right one.
+/// Parses a clock rate of up to 1000% with at most one decimal place, and returns it in parts per
+/// thousand.
 fn rate(line: &mut Line<'_>) -> Parsed<u32> {
     const MOST_PERMILLE: u32 = 10_000;
     line.need(Thing::Rate, |word| {

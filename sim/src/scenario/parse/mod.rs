@@ -1,10 +1,8 @@
-//! Reading a scenario: the lines that say what the cluster is. The first thing
-//! that cannot be read is reported with its place and what was expected there.
+//! Line-oriented recursive-descent parser for the scenario language.
 //!
-//! Lines that make something happen are read in `step`, what they say in other
-//! languages in `translation`, actions in `action`,
-//! expectations in `expect`, numbers and strings in `value`; what must fit
-//! together across lines is looked at in `check`.
+//! This module contains the entry points and parses the cluster settings. Each line is parsed
+//! independently and yields at most one syntax error, with its position and the expected input.
+//! References between lines are validated afterwards.
 
 mod action;
 mod attack;
@@ -39,7 +37,7 @@ use crate::settings::{ClusterSettings, InitialLog, MAX_SERVERS};
 
 pub use self::value::parse_time;
 
-/// The longest text that is read, in bytes.
+/// Maximum size of the input text, in bytes.
 pub const MAX_TEXT_BYTES: usize = 64 * 1024;
 const MAX_STEPS: usize = 2_000;
 const MAX_EXPECTATIONS: usize = 200;
@@ -48,11 +46,15 @@ const MAX_LOG_ENTRIES: usize = 1_000;
 
 type Parsed<T> = Result<T, ParseError>;
 
-/// The most errors that are told of one text.
+/// Maximum number of errors reported for one input.
 const MAX_ERRORS: usize = 100;
 
 impl Scenario {
-    /// Reads a scenario.
+    /// Parses a scenario.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first error found. Use [`Scenario::check`] to get all of them.
     pub fn parse(text: &str) -> Parsed<Scenario> {
         let (scenario, errors) = read(text, 1);
         match errors.into_iter().next() {
@@ -61,14 +63,14 @@ impl Scenario {
         }
     }
 
-    /// Everything that is wrong with a text, in the order of its lines; of each
-    /// line, the first thing. Empty when it can be read.
+    /// Returns up to 100 errors in `text`, ordered by position, with at most one syntax error per
+    /// line. The result is empty if the scenario is valid.
     pub fn check(text: &str) -> Vec<ParseError> {
         read(text, MAX_ERRORS).1
     }
 }
 
-/// Reads what can be read, until so many lines could not.
+/// Parses as much of `text` as possible, stopping after `max_errors` errors.
 fn read(text: &str, most_errors: usize) -> (Scenario, Vec<ParseError>) {
     let mut scenario = Scenario::default();
     if let Err(error) = bounded(text) {
@@ -78,7 +80,7 @@ fn read(text: &str, most_errors: usize) -> (Scenario, Vec<ParseError>) {
     let mut mentions = Vec::new();
     let mut errors = Vec::new();
     let mut unread = Vec::new();
-    // What the line above tells the reader; nothing is known of one that was not read.
+    // Translatable strings of the preceding statement, or `None` if it failed to parse.
     let mut told = Some(Vec::new());
     for (text, number) in lines(text).zip(1_u32..) {
         let line = Line::new(number, text).and_then(|mut line| {
@@ -114,13 +116,13 @@ fn read(text: &str, most_errors: usize) -> (Scenario, Vec<ParseError>) {
     (scenario, errors)
 }
 
-/// The lines of a text. Some editors begin every text with a byte order mark.
+/// Splits `text` into lines, ignoring a leading byte order mark.
 pub(super) fn lines(text: &str) -> std::str::Lines<'_> {
     text.strip_prefix('\u{feff}').unwrap_or(text).lines()
 }
 
-/// The name that a line gives which could not be read otherwise: lines that
-/// use it are not to blame.
+/// Recovers the name defined by a line that failed to parse, so that its uses do not cause further
+/// errors.
 fn name_in(line: u32, text: &str) -> Option<Mention> {
     let mut words = text.split_whitespace().skip_while(|word| *word != "as");
     words.nth(1).map(|name| Mention {
@@ -131,7 +133,8 @@ fn name_in(line: u32, text: &str) -> Option<Mention> {
     })
 }
 
-/// Reads one line that stands alone.
+/// Parses a single line in isolation. Returns a scenario with only that statement, and the line's
+/// tokens.
 pub(super) fn line_of(text: &str) -> Parsed<(Scenario, Line<'_>)> {
     let mut scenario = Scenario::default();
     let mut line = Line::new(1, text)?;
@@ -141,7 +144,7 @@ pub(super) fn line_of(text: &str) -> Parsed<(Scenario, Line<'_>)> {
     Ok((scenario, line))
 }
 
-/// The words that may follow the beginning of a line.
+/// Returns the keywords that may follow the partial line `text`.
 pub(super) fn wanted_after(text: &str) -> Vec<Cow<'static, str>> {
     let Ok(mut line) = Line::new(1, text) else {
         return Vec::new();
@@ -149,12 +152,16 @@ pub(super) fn wanted_after(text: &str) -> Vec<Cow<'static, str>> {
     if line.comment().is_some() {
         return Vec::new();
     }
-    // Whether it can be read does not matter, but how far.
+    // Errors are irrelevant here. Parsing only serves to collect the completions.
     let _ = statement(&mut Scenario::default(), &mut line);
     line.into_wanted()
 }
 
-/// Reads one action, as it stands in a scenario after its time.
+/// Parses a single action, such as `crash leader`.
+///
+/// # Errors
+///
+/// Returns an error if `text` is too long or is not exactly one action.
 pub fn parse_action(text: &str) -> Parsed<Action> {
     bounded(text)?;
     let mut line = Line::new(1, text)?;
@@ -163,7 +170,11 @@ pub fn parse_action(text: &str) -> Parsed<Action> {
     Ok(action)
 }
 
-/// Reads an action of a run: `812 at 1204511us crash 3`.
+/// Parses a recorded user action with its event index and time, such as `812 at 1204511us crash 3`.
+///
+/// # Errors
+///
+/// Returns an error if `text` is too long or is not in that form.
 pub fn parse_run_action(text: &str) -> Parsed<RunAction> {
     bounded(text)?;
     let mut line = Line::new(1, text)?;
@@ -192,8 +203,7 @@ fn bounded(text: &str) -> Parsed<()> {
     })
 }
 
-/// What a scenario says once, it may not say again: the second line would
-/// silently undo the first.
+/// Rejects a repeated setting, which would otherwise silently override the first.
 fn once(line: &Line<'_>, given: &mut Vec<&'static str>) -> Parsed<()> {
     let first = line.first_word();
     let Some(word) = SINGLE.into_iter().find(|word| Some(*word) == first) else {
@@ -290,7 +300,8 @@ fn setting(word: &str, scenario: &mut Scenario, line: &mut Line<'_>) -> Parsed<(
     Ok(())
 }
 
-/// Reads something that must also fit; what does not is reported at its place.
+/// Runs `parse`. If it rejects the value by returning `None`, reports `expected` at the value's
+/// start.
 fn checked<'a, T>(
     line: &mut Line<'a>,
     expected: impl Into<Expected>,
@@ -334,7 +345,7 @@ fn initial_link(links: &mut Vec<InitialLink>, line: &mut Line<'_>) -> Parsed<()>
     Ok(())
 }
 
-/// Terms of a log: numbers from 1 that never decrease.
+/// Parses the terms of a log: a non-decreasing sequence of positive integers.
 fn terms(line: &mut Line<'_>) -> Parsed<Vec<Term>> {
     let mut terms: Vec<Term> = Vec::new();
     while let Some(word) = line.peek_word()

@@ -1,4 +1,4 @@
-//! Reading who takes part, and the options of Raft.
+//! Parsers for cluster membership and Raft options.
 
 use raftworks_core::{Backoff, Quorums, Rule as CoreRule, ServerId};
 
@@ -14,7 +14,7 @@ use crate::scenario::lex::Line;
 use crate::scenario::words::{LIMITS, OPTIONS, OWN};
 use crate::settings::{MAX_SERVERS, MemberSettings, Own, Setting};
 
-/// The members of a configuration: `1 2 3 learners 4 witnesses 3 quorums 2 2`.
+/// Parses a configuration, such as `1 2 3 learners 4 witnesses 3 quorums 2 2`.
 pub(super) fn members(line: &mut Line<'_>) -> Parsed<MemberSettings> {
     let at = line.clone();
     let mut members = MemberSettings {
@@ -36,7 +36,7 @@ pub(super) fn members(line: &mut Line<'_>) -> Parsed<MemberSettings> {
     }
 }
 
-/// One server or more.
+/// Parses one or more server IDs.
 pub(super) fn servers(line: &mut Line<'_>) -> Parsed<Vec<ServerId>> {
     let mut servers = vec![server(line)?];
     while line
@@ -48,7 +48,7 @@ pub(super) fn servers(line: &mut Line<'_>) -> Parsed<Vec<ServerId>> {
     Ok(servers)
 }
 
-/// How many elect and how many commit.
+/// Parses the election and commit quorum sizes.
 pub(super) fn quorums(line: &mut Line<'_>) -> Parsed<Quorums> {
     let mut size = |what: Thing| {
         line.need(what, |word| {
@@ -62,7 +62,7 @@ pub(super) fn quorums(line: &mut Line<'_>) -> Parsed<Quorums> {
     })
 }
 
-/// What one server has for itself: `3 campaign off`.
+/// Parses a per-server override, such as `3 campaign off`.
 pub(super) fn own(line: &mut Line<'_>) -> Parsed<Setting> {
     let server = server(line)?;
     let name = line.peek_word().unwrap_or_default();
@@ -97,14 +97,15 @@ pub(super) fn own(line: &mut Line<'_>) -> Parsed<Setting> {
     Ok(Setting::Own(server, own))
 }
 
-/// How often a leader sends heartbeats.
+/// Parses a positive heartbeat interval and returns it in microseconds.
 pub(super) fn heartbeat(line: &mut Line<'_>) -> Parsed<u64> {
     checked(line, Thing::HeartbeatTime, |line| {
         Ok(Some(time(line)?.0).filter(|&us| us > 0))
     })
 }
 
-/// An option, or a timer, while the cluster runs.
+/// Parses the argument of `switch`: an option, timer, rule or per-server override to change at run
+/// time.
 pub(super) fn switched(line: &mut Line<'_>) -> Parsed<Setting> {
     if line.take_word("election-timeout") {
         return Ok(Setting::ElectionTimeout(span(line)?));
@@ -122,13 +123,13 @@ pub(super) fn switched(line: &mut Line<'_>) -> Parsed<Setting> {
     option(line)
 }
 
-/// The name of a rule.
+/// Parses the name of a rule.
 pub(super) fn rule(line: &mut Line<'_>) -> Parsed<Rule> {
     let rules: Vec<(&str, Rule)> = Rule::all().iter().map(|&r| (r.name(), r)).collect();
     line.need_one_of(Thing::Rule, &rules)
 }
 
-/// An option and its value.
+/// Parses an option and its value.
 pub(super) fn option(line: &mut Line<'_>) -> Parsed<Setting> {
     let name = line.peek_word().unwrap_or_default();
     if !OPTIONS.contains(&name) {

@@ -1,4 +1,4 @@
-//! Reading lines that make something happen: when, and what.
+//! Parser for steps: the lines that start with `at`, `when` or `then`.
 
 use std::sync::Arc;
 
@@ -48,7 +48,7 @@ pub(super) fn step(line: &mut Line<'_>) -> Parsed<Step> {
     })
 }
 
-/// Something that happens. Where it is counted, it may end like a plural.
+/// Parses a trigger. If `counted` is true, the event name may be plural, as in `2 elections`.
 pub(super) fn trigger(line: &mut Line<'_>, counted: bool) -> Parsed<Trigger> {
     let plural = line.peek_word().unwrap_or_default();
     let is_meant = |word: &str| match word.strip_suffix('y') {
@@ -94,7 +94,7 @@ pub(super) fn trigger(line: &mut Line<'_>, counted: bool) -> Parsed<Trigger> {
     Ok(Trigger { what, at, client })
 }
 
-/// A client of the scenario by its number; 0 is the reader's.
+/// Parses a client ID. Client 0 is the user.
 fn client(line: &mut Line<'_>) -> Parsed<ClientId> {
     let number = line.need(Thing::ClientNumber, |word| word.parse().ok())?;
     line.mention(Mentioned::Client(ClientId(number)));
@@ -144,7 +144,7 @@ fn order(line: &mut Line<'_>) -> Parsed<Order> {
     }
 }
 
-/// What the picture shows strongly while a text stands, if the text says so.
+/// Parses an optional `about <topic>` clause.
 fn about(line: &mut Line<'_>) -> Parsed<Option<Topic>> {
     if !line.take_word("about") {
         return Ok(None);
@@ -152,7 +152,7 @@ fn about(line: &mut Line<'_>) -> Parsed<Option<Topic>> {
     line.need_one_of(Thing::Topic, &TOPICS).map(Some)
 }
 
-/// A question, its choices, and why the right one is right.
+/// Parses a question, its choices and the explanation of the correct one.
 fn question(line: &mut Line<'_>) -> Parsed<Question> {
     let text = Arc::from(words(line)?);
     let about = about(line)?;

@@ -1,4 +1,4 @@
-//! Reading what a line says in another language: `in de "…"`, below that line.
+//! Parser for translation lines, such as `in de "…"`, which apply to the preceding statement.
 
 use super::Parsed;
 use super::value::words;
@@ -8,7 +8,8 @@ use crate::scenario::{Scenario, Translation};
 
 const MAX_CODE_CHARS: usize = 8;
 
-/// What the last line of a scenario tells the reader, by the word it began with.
+/// Returns the translatable strings of the most recently parsed statement, which started with
+/// `word`.
 pub(super) fn told_by(word: &str, scenario: &Scenario) -> Vec<String> {
     let texts = match word {
         "title" => vec![scenario.title.as_str()],
@@ -22,7 +23,8 @@ pub(super) fn told_by(word: &str, scenario: &Scenario) -> Vec<String> {
     texts.into_iter().map(str::to_owned).collect()
 }
 
-/// Reads a translation of these texts; where they are not known, of any number.
+/// Parses one translation for each of `source_texts`. If those are unknown, accepts and discards
+/// one or more strings.
 pub(super) fn translation(
     scenario: &mut Scenario,
     line: &mut Line<'_>,

@@ -1,5 +1,5 @@
-//! Reading words that are values: numbers, names, strings, times, percentages.
-//! All exact, in integers.
+//! Parsers for literals: numbers, names, strings, times and percentages. Decimals are converted
+//! exactly, without floating point.
 
 use raftworks_core::Time;
 
@@ -23,7 +23,8 @@ pub(super) fn number(line: &mut Line<'_>, expected: Thing) -> Parsed<u64> {
     })
 }
 
-/// A word that can name servers: letters, digits and hyphens, a letter first.
+/// Returns whether `word` is a valid name for a group of servers: a lowercase letter followed by
+/// lowercase letters, digits or hyphens, and not a keyword.
 pub(super) fn is_name(word: &str) -> bool {
     let fits = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     word.len() <= MAX_NAME_CHARS
@@ -33,7 +34,7 @@ pub(super) fn is_name(word: &str) -> bool {
         && !RESERVED.contains(&word)
 }
 
-/// What is said to the reader.
+/// Parses quoted user-facing text, such as a caption.
 pub(super) fn words(line: &mut Line<'_>) -> Parsed<String> {
     let expected = (Limit::Words, MAX_WORDS_CHARS);
     checked(line, expected, |line| {
@@ -42,7 +43,7 @@ pub(super) fn words(line: &mut Line<'_>) -> Parsed<String> {
     })
 }
 
-/// A key or value: a word, or text in quotation marks.
+/// Parses a key or value, given as a word or a quoted string.
 pub(super) fn value_text(line: &mut Line<'_>, what: Limit) -> Parsed<String> {
     let most = command::MAX_TEXT_BYTES;
     let text = match line.peek() {
@@ -74,7 +75,7 @@ pub(super) fn span(line: &mut Line<'_>) -> Parsed<Span> {
     })
 }
 
-/// A span that may also be log-normal.
+/// Parses a delay that is fixed (`10ms`), uniform (`8ms..12ms`) or log-normal (`8ms~12ms`).
 pub(super) fn spread(line: &mut Line<'_>) -> Parsed<Span> {
     let log_normal = line.peek_word().and_then(|word| {
         let (low, high) = word.split_once('~')?;
@@ -90,7 +91,7 @@ pub(super) fn spread(line: &mut Line<'_>) -> Parsed<Span> {
     }
 }
 
-/// A number from 1 on; 0 stands for off.
+/// Parses a positive integer, or `off` as 0.
 pub(super) fn or_off(line: &mut Line<'_>, expected: Thing) -> Parsed<u64> {
     line.need(expected, |word| match word {
         "off" => Some(0),
@@ -98,7 +99,7 @@ pub(super) fn or_off(line: &mut Line<'_>, expected: Thing) -> Parsed<u64> {
     })
 }
 
-/// A percentage, as parts per million.
+/// Parses a percentage and returns it in parts per million.
 pub(super) fn percentage(line: &mut Line<'_>) -> Parsed<u32> {
     line.need(Thing::Percentage, |word| {
         let ppm = scaled(word.strip_suffix('%')?, PERCENT_PPM)?;
@@ -106,12 +107,13 @@ pub(super) fn percentage(line: &mut Line<'_>) -> Parsed<u32> {
     })
 }
 
-/// Reads a time such as `1.5s` or `150ms`.
+/// Parses a time such as `1.5s` or `150ms`. Returns `None` if it is malformed, longer than an hour,
+/// or not a whole number of microseconds.
 pub fn parse_time(text: &str) -> Option<Time> {
     time_us(text).map(Time)
 }
 
-/// A decimal number with a unit, exact to the microsecond.
+/// Converts a decimal number with a unit to microseconds.
 fn time_us(word: &str) -> Option<u64> {
     let digits = word.find(|c: char| !c.is_ascii_digit() && c != '.')?;
     let (number, unit) = word.split_at(digits);
@@ -125,7 +127,8 @@ fn time_us(word: &str) -> Option<u64> {
     scaled(number, unit_us).filter(|us| *us <= MAX_TIME_US)
 }
 
-/// A decimal number times a unit, if that is whole.
+/// Multiplies the decimal `number` by `unit`. Returns `None` if it is malformed or the result is
+/// not a `u64`.
 fn scaled(number: &str, unit: u64) -> Option<u64> {
     let (whole, fraction) = match number.split_once('.') {
         Some((_, "")) => return None,

@@ -1,4 +1,4 @@
-//! Writing options, and what one server has for itself.
+//! Prints options and per-server overrides in scenario syntax.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -8,7 +8,7 @@ use super::{Percent, Us};
 use crate::scenario::words::{LIMITS, word_for};
 use crate::settings::{Own, Setting, Span};
 
-/// An option and its value: `pre-vote on`.
+/// Formats the option and its value, such as `pre-vote on`.
 impl Display for Setting {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match *self {
@@ -49,7 +49,7 @@ impl Display for Setting {
     }
 }
 
-/// `campaign off`
+/// Formats the override without its server, such as `campaign off`.
 impl Display for Own {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match *self {

@@ -1,5 +1,4 @@
-//! Writing what happens in a scenario, what it asks the reader, and what must
-//! come out.
+//! Prints steps, questions and expectations in scenario syntax.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -39,7 +38,7 @@ impl Display for Trigger {
 
 impl Display for Step {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        // A line that begins with neither word would not be a step.
+        // A step must start with `at`, `when` or `then`, so an immediate step always needs `then`.
         if self.then || self.when == When::Now {
             f.write_str("then ")?;
         }
@@ -74,7 +73,7 @@ fn about_topic(f: &mut Formatter<'_>, topic: Option<Topic>) -> fmt::Result {
     word.iter().try_for_each(|word| write!(f, " about {word}"))
 }
 
-/// `ask "…" wrong "…" right "…" because "…"`
+/// Formats the question as `ask "…" wrong "…" right "…" because "…"`.
 impl Display for Question {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "ask {}", Words(&self.text))?;

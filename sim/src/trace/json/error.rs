@@ -1,4 +1,4 @@
-//! Why a trace cannot be read, and where.
+//! Errors from parsing a JSON trace.
 
 use std::fmt;
 
@@ -7,68 +7,68 @@ use super::own::VERSION;
 use super::replay::MAX_ACTIONS;
 use crate::scenario::ParseError;
 
-/// Why a trace cannot be read, and where.
+/// An error in a trace, with its line number.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TraceError {
-    /// The line, from 1 on; 0 when there is none.
+    /// Line number, starting at 1, or 0 if the trace has no lines.
     pub line: u64,
-    /// What is wrong with it.
+    /// The kind of error.
     pub problem: Problem,
 }
 
-/// What is wrong with a line.
+/// The reason that a trace could not be parsed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Problem {
-    /// There is no line.
+    /// The trace has no non-blank lines.
     Empty,
-    /// The line has more than a mebibyte.
+    /// The line is longer than 1 MiB.
     LineTooLong,
-    /// There are too many lines.
+    /// The trace has too many lines.
     TooManyLines,
-    /// Objects and lists stand too deep in each other.
+    /// Objects or arrays are nested too deeply.
     TooDeep,
-    /// It is not JSON.
+    /// The line is not valid JSON.
     NotJson {
-        /// The column at which that is clear.
+        /// Column of the syntax error.
         column: usize,
-        /// What the reader of JSON says, in English.
+        /// The JSON parser's error message, in English.
         said: String,
     },
-    /// It is JSON, and no object.
+    /// The line is valid JSON but not an object.
     NoObject,
-    /// An object lacks this name.
+    /// The named field is required but missing.
     Lacks(&'static str),
-    /// What has this name is not what it should be.
+    /// A field has an invalid type or value.
     Odd {
-        /// The name.
+        /// Name of the field.
         name: &'static str,
-        /// The start of what is there.
+        /// The beginning of the invalid value.
         found: String,
     },
-    /// No role is called so.
+    /// The role is not recognized.
     NoRole(String),
-    /// Neither an event nor the end.
+    /// A line after the header is neither an event nor the footer.
     NeitherEventNorEnd,
-    /// Something follows the end.
+    /// A line follows the footer.
     AfterEnd,
-    /// Another program wrote it.
+    /// The header names a format other than Raftworks.
     OtherProgram,
-    /// It has another version of the format.
+    /// The header has an unsupported format version.
     OtherVersion(String),
-    /// Its scenario cannot be read.
+    /// The scenario in the header is invalid.
     Scenario(ParseError),
-    /// It has too many actions.
+    /// The header has too many actions.
     TooManyActions,
-    /// An action that is not text.
+    /// An action in the header is not a string.
     ActionsNoText,
-    /// An action cannot be read.
+    /// An action in the header is invalid.
     Action(ParseError),
-    /// Its seed is not a number in digits.
+    /// The seed is not a string of digits.
     SeedNoDigits,
 }
 
 impl Problem {
-    /// The same, with its line.
+    /// Attaches a line number to the error.
     pub(super) fn at(self, line: u64) -> TraceError {
         TraceError {
             line,
@@ -127,7 +127,7 @@ impl fmt::Display for TraceError {
     }
 }
 
-/// What may stand under a name of an observation.
+/// Describes the valid values of the observation field `name`.
 fn expected(name: &str) -> &'static str {
     match name {
         "server" => "a number, or a name of at most 64 bytes,",

@@ -1,5 +1,5 @@
-//! A trace of etcd/raft's TLA+ logger, as observations: what each event says of
-//! the server that it happened to.
+//! Reads and writes the JSON lines of etcd/raft's TLA+ trace logger. On import, each event becomes
+//! an observation of one server.
 
 use std::sync::Arc;
 
@@ -10,8 +10,10 @@ use super::error::Problem;
 use super::observed::{members, members_to_json, name, number};
 use crate::trace::{EtcdEvent, Name, Observation, ObservedRole, Voters};
 
-/// The line of an event: what the specification's reader looks for is in `event`. Where
-/// others vote than etcd/raft would say, who does stands beside it.
+/// Returns the JSON line for `event`.
+///
+/// The event goes in the `event` field, where the TLA+ specification expects it. A `members` field
+/// is added if the actual voters differ from those that etcd/raft would report.
 pub fn etcd_line(time: Time, event: &EtcdEvent) -> Value {
     let mut line = json!({ "tag": "trace", "time_us": time.0, "event": event });
     if members_in(&line["event"]).as_deref() != Some(&*event.members) {
@@ -20,7 +22,7 @@ pub fn etcd_line(time: Time, event: &EtcdEvent) -> Value {
     line
 }
 
-/// The event of a line: the line itself, or what a logger put around it.
+/// Returns the etcd event in `line`, which may be bare or wrapped in a logger's `event` field.
 pub(super) fn event_of(line: &Value) -> Option<&Value> {
     let is_event = |value: &Value| value.get("nid").is_some() && value.get("state").is_some();
     match line.get("event") {
@@ -29,7 +31,7 @@ pub(super) fn event_of(line: &Value) -> Option<&Value> {
     }
 }
 
-/// What the line says, if it is an event and not something else that was logged.
+/// Converts `line` to an observation. Returns `None` for log lines that are not events.
 pub(super) fn observation(line: &Value) -> Result<Option<Observation>, Problem> {
     let Some(event) = event_of(line) else {
         return Ok(None);
@@ -59,8 +61,7 @@ pub(super) fn observation(line: &Value) -> Result<Option<Observation>, Problem> 
     }))
 }
 
-/// The event as etcd/raft calls it, and its message: `ReceiveRequestVoteRequest MsgVote
-/// 1 → 2`.
+/// Summarizes the event and its message, as in `ReceiveRequestVoteRequest MsgVote 1 → 2`.
 pub(super) fn words(line: &Value) -> Option<String> {
     let event = event_of(line)?;
     let short = |value: &Value| {
@@ -81,15 +82,15 @@ pub(super) fn words(line: &Value) -> Option<String> {
     ))
 }
 
-/// When the logger of etcd/raft wrote it, which it says in seconds.
+/// Returns the logger's `ts` timestamp, converted from seconds to microseconds.
 fn logged_at(line: &Value) -> Option<u64> {
     let seconds = line.get("ts")?.as_f64()?;
     let us = seconds * 1e6;
-    // Beyond this, not every whole number can be told from its neighbours.
+    // Above about 2^53, an `f64` cannot represent every integer.
     (0.0..9e15).contains(&us).then_some(us as u64)
 }
 
-/// The voters, and those that are being replaced. Before it has any, a server knows of none.
+/// Returns the voters and the outgoing voters, or `None` if the server has no configuration yet.
 fn members_in(event: &Value) -> Option<Arc<[Voters]>> {
     let groups = event.get("conf")?.as_array()?.iter().take(2);
     let names = groups.map(|group| group.as_array()?.iter().map(name).collect());
@@ -99,7 +100,7 @@ fn members_in(event: &Value) -> Option<Arc<[Voters]>> {
     (!members.is_empty()).then_some(members)
 }
 
-/// Server 0 is nobody.
+/// Maps etcd's server ID 0, which means no vote, to `None`.
 fn somebody(vote: Name) -> Option<Name> {
     Some(vote).filter(|vote| **vote != *"0")
 }
@@ -113,8 +114,8 @@ fn role_of(role: &str) -> Result<ObservedRole, Problem> {
     }
 }
 
-/// A leader that sends entries says which one they follow in its own log, and a
-/// candidate says which one is its last.
+/// Returns the `(index, term)` of the entry that a sent message proves to be in the sender's log:
+/// the entry preceding a `MsgApp`, or the last entry for a `MsgVote`.
 fn entries_of(kind: &str, event: &Value, server: &Name) -> Vec<(u64, u64)> {
     let message = &event["msg"];
     let sends = match kind {

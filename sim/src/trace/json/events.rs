@@ -1,10 +1,10 @@
-//! An event as one line of JSON. The names are documented in `docs/json.md`.
+//! Serializes a simulator event as one JSON line. The field names are documented in `docs/json.md`.
 
 use crate::coverage::decision_words;
 use crate::{Address, Author, Effect, Event, EventKind, LossReason, MessageId};
 use serde_json::{Map, Value, json};
 
-/// One event, and what the scenario said in it.
+/// Returns the JSON object for `event`. `caption` is the caption that the event showed, if any.
 pub fn json_line(event: &Event, caption: Option<&str>) -> Value {
     let mut line = Map::new();
     line.insert("event".to_owned(), json!(event.number));

@@ -1,5 +1,19 @@
-//! Reading a trace, line by line: what kind it is shows its first line. One of ours is
-//! replayed and compared, all are judged as far as they say enough.
+//! Streaming trace import.
+//!
+//! The format is detected from the first non-blank line. Every trace is checked against the
+//! invariants as far as its data allows. A Raftworks trace is also replayed and compared line by
+//! line.
+//!
+//! ```
+//! use raftworks_sim::trace::json::Import;
+//!
+//! let mut importer = Import::new();
+//! importer.line(br#"{"server": 1, "role": "leader", "term": 2}"#).unwrap();
+//! importer.line(br#"{"server": 2, "role": "leader", "term": 2}"#).unwrap();
+//!
+//! // Two leaders in one term violate Election Safety.
+//! assert!(!importer.finish().unwrap().is_good());
+//! ```
 
 use std::collections::BTreeSet;
 
@@ -13,19 +27,19 @@ use super::{etcd, observed};
 use crate::run::Run;
 use crate::trace::{Judgement, Name, Observation, Review, Verdict};
 
-/// What a trace turned out to be.
+/// The format of a trace.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Kind {
-    /// One of ours.
+    /// A trace exported by Raftworks.
     Raftworks,
-    /// What etcd/raft's TLA+ logger writes.
+    /// Output of etcd/raft's TLA+ trace logger.
     Etcd,
-    /// An observation per line.
+    /// The implementation-neutral format, with one observation per line.
     Observations,
 }
 
 impl Kind {
-    /// What the first line shows.
+    /// Detects the format from the first line.
     fn of(line: &Value) -> Kind {
         if line.get("trace").is_some() {
             Kind::Raftworks
@@ -36,7 +50,7 @@ impl Kind {
         }
     }
 
-    /// Its name.
+    /// Returns the name of the format, such as `etcd-tla`.
     pub fn name(self) -> &'static str {
         match self {
             Kind::Raftworks => "raftworks",
@@ -46,18 +60,18 @@ impl Kind {
     }
 }
 
-/// What a line told of one server.
+/// An observation parsed from a trace, with its source line.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Told {
-    /// The line, from 1 on.
+    /// Line number, starting at 1.
     pub line: u64,
-    /// What is known from it.
+    /// The observed server state.
     pub seen: Observation,
-    /// The event in the words of etcd/raft, where it is one of those.
+    /// Summary of the etcd/raft event, if this is an etcd trace.
     pub event: Option<String>,
 }
 
-/// A trace that is being read.
+/// An incremental trace reader. Pass it each line in order, then call [`finish`](Self::finish).
 #[derive(Debug, Default)]
 pub struct Import {
     line: u64,
@@ -65,7 +79,8 @@ pub struct Import {
     outlined: bool,
     reading: Option<Reading>,
     review: Review,
-    /// What others observed, with its line: some of it may arrive late.
+    /// Observations from external traces, with their line numbers. They are buffered and sorted by
+    /// time because lines may be out of order.
     waiting: Vec<(u64, Observation)>,
     unknown: Unknown,
     observations: u64,
@@ -78,32 +93,33 @@ enum Reading {
     Observations,
 }
 
-/// What came of reading a trace.
+/// The result of importing a trace.
 #[derive(Debug)]
 pub struct Imported {
-    /// What it turned out to be.
+    /// The detected format.
     pub kind: Kind,
-    /// How many observations there were.
+    /// Number of observations in the trace.
     pub observations: u64,
-    /// What became of each claim.
+    /// The result for each invariant.
     pub judgements: Vec<Judgement>,
-    /// Names in observations that mean nothing here.
+    /// Unrecognized field names, which were ignored.
     pub unknown_names: Vec<UnknownName>,
-    /// What came of replaying it, when it is one of ours.
+    /// The result of the replay, for a Raftworks trace.
     pub replay: Option<Replay>,
-    /// The run that repeated it, up to its end or the first difference, and the text
-    /// of its scenario.
+    /// The replayed run, up to its end or the first mismatch, and its scenario text. Present only
+    /// for a Raftworks trace.
     pub run: Option<(Run, String)>,
 }
 
 impl Imported {
-    /// Whether it says enough for anything to be judged, or came out again.
+    /// Returns whether the trace was replayed or at least one invariant could be checked.
     pub fn is_judged(&self) -> bool {
         let judged = |j: &Judgement| j.verdict != Verdict::NotJudged;
         self.replay.is_some() || self.judgements.iter().any(judged)
     }
 
-    /// Whether it came out again, and no claim is violated. What says nothing is not good.
+    /// Returns whether no invariant was violated and the replay, if any, matched. A trace in which
+    /// nothing could be checked does not pass.
     pub fn is_good(&self) -> bool {
         let violated = |j: &Judgement| matches!(j.verdict, Verdict::Violated { .. });
         let same = self.replay.as_ref().is_none_or(Replay::is_same);
@@ -112,19 +128,19 @@ impl Imported {
 }
 
 impl Import {
-    /// Nothing was read so far.
+    /// Creates an importer that has read no lines.
     pub fn new() -> Import {
         Import::default()
     }
 
-    /// The run that repeats a trace of ours shall have an outline.
+    /// Enables the event index on the run that replays a Raftworks trace.
     #[must_use]
     pub fn with_outline(mut self) -> Import {
         self.outlined = true;
         self
     }
 
-    /// What kind of trace it is, once that is known.
+    /// Returns the format of the trace, or `None` before the first non-blank line.
     pub fn kind(&self) -> Option<Kind> {
         self.reading.as_ref().map(|reading| match reading {
             Reading::Own(_) => Kind::Raftworks,
@@ -133,12 +149,16 @@ impl Import {
         })
     }
 
-    /// How many lines were read.
+    /// Returns the number of lines read so far.
     pub fn lines(&self) -> u64 {
         self.line
     }
 
-    /// The next line, with or without its end. Says what it told.
+    /// Reads the next line, with or without its terminator, and returns its observations.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the line is malformed or exceeds a size limit.
     pub fn line(&mut self, bytes: &[u8]) -> Result<Vec<Told>, TraceError> {
         self.line += 1;
         let line = self.line;
@@ -152,7 +172,11 @@ impl Import {
         told.map_err(|problem| problem.at(line))
     }
 
-    /// There are no more lines.
+    /// Ends the input and completes the checks.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the trace has no non-blank lines.
     pub fn finish(mut self) -> Result<Imported, TraceError> {
         let Some(kind) = self.kind() else {
             return Err(Problem::Empty.at(self.line));
@@ -224,7 +248,7 @@ impl Import {
     }
 }
 
-/// Every server that is named: whoever observes, and for whom somebody voted.
+/// Returns every server that was observed or received a vote.
 fn names_in(all: &[(u64, Observation)]) -> Vec<Name> {
     let names = all.iter().flat_map(|(_, seen)| {
         let candidate = seen.voted_for.as_ref().and_then(Option::as_ref);
@@ -234,7 +258,8 @@ fn names_in(all: &[(u64, Observation)]) -> Vec<Name> {
     names.into_iter().cloned().collect()
 }
 
-/// Times count before lines; what has none happened with the line before it.
+/// Sorts observations by time, keeping line order for ties. An observation without a timestamp
+/// inherits that of the preceding line.
 fn in_order_of_time(mut all: Vec<(u64, Observation)>) -> Vec<(u64, Observation)> {
     let mut latest = None;
     for (_, seen) in &mut all {
@@ -247,7 +272,7 @@ fn in_order_of_time(mut all: Vec<(u64, Observation)>) -> Vec<(u64, Observation)>
     all
 }
 
-/// What a line of ours says was observed.
+/// Parses the `observed` array of a line in a Raftworks trace.
 fn own_observations(line: &Value) -> impl Iterator<Item = Result<Observation, Problem>> {
     let all = line.get("observed").and_then(Value::as_array);
     all.into_iter().flatten().map(observed::from_json)

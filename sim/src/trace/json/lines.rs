@@ -1,20 +1,25 @@
-//! The lines of a trace, each bounded before it is decoded: how long it is, how deep
-//! it nests, and how many there are.
+//! Decodes the lines of an untrusted trace, enforcing limits on line length, nesting depth and line
+//! count before parsing.
 
 use serde_json::Value;
 
 use super::error::Problem;
 
-/// The most events of a trace.
+/// Maximum number of events in a trace.
 pub const MAX_EVENTS: u64 = 2_000_000;
-/// The longest line: a header with a scenario and a thousand actions fits.
+/// Maximum line length in bytes. This is enough for a header with a scenario and 1,000 actions.
 pub const MAX_LINE_BYTES: usize = 1 << 20;
-/// How deep objects and lists may nest.
+/// Maximum nesting depth of objects and arrays.
 const MAX_DEPTH: usize = 32;
-/// As many lines as events, a header and a footer.
+/// Maximum number of lines: one per event, plus the header and the footer.
 pub(super) const MAX_LINES: u64 = MAX_EVENTS + 2;
 
-/// What the line of this number says, with or without its end; nothing when it is blank.
+/// Parses line `number` of a trace as JSON, with or without its terminator. Returns `None` for a
+/// blank line.
+///
+/// # Errors
+///
+/// Returns an error if the line is not valid JSON or a limit is exceeded.
 pub fn decode(bytes: &[u8], number: u64) -> Result<Option<Value>, Problem> {
     if bytes.len() > MAX_LINE_BYTES {
         return Err(Problem::LineTooLong);
@@ -37,7 +42,7 @@ pub fn decode(bytes: &[u8], number: u64) -> Result<Option<Value>, Problem> {
         })
 }
 
-/// How deep a text nests, whatever else is wrong with it.
+/// Returns the maximum bracket nesting depth of `bytes`, which need not be valid JSON.
 fn depth(bytes: &[u8]) -> usize {
     let (mut now, mut most): (usize, usize) = (0, 0);
     let (mut quoted, mut escaped) = (false, false);

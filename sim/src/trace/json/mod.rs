@@ -1,8 +1,10 @@
-//! Traces as JSON lines, of ours and of others: written, read back, judged, and those
-//! of ours compared with a run that repeats them. `docs/trace.md` describes them.
+//! Import and export of traces as JSON Lines. The formats are described in `docs/trace.md`.
 //!
-//! Traces come from anywhere, so everything is bounded before it is decoded. Nothing
-//! here opens a file: whoever has one hands over its lines.
+//! [`TraceWriter`] exports a run. [`TraceImporter`] checks a trace from any implementation, and
+//! also replays traces that came from Raftworks.
+//!
+//! Traces are untrusted input, so size limits are enforced before decoding. This module does no
+//! I/O: the caller supplies the lines.
 
 mod error;
 mod etcd;

@@ -1,5 +1,4 @@
-//! Names that an observation does not have: left out, and told, with the one that was
-//! probably meant.
+//! Collects the unrecognized field names in observations and suggests a replacement for each.
 
 use std::collections::BTreeMap;
 
@@ -8,10 +7,11 @@ use serde_json::Value;
 use super::observed::NAMES;
 use crate::scenario::nearest;
 
-/// So many names that are not known are told.
+/// Maximum number of unknown names to report.
 const MAX_NAMES: usize = 20;
 
-/// What others call it, without capitals and underscores, and what it is called here.
+/// Field names common in other implementations, normalized to lowercase without underscores, and
+/// their equivalents in this format.
 const ELSEWHERE: [(&str, &str); 24] = [
     ("node", "server"),
     ("nodeid", "server"),
@@ -39,23 +39,23 @@ const ELSEWHERE: [(&str, &str); 24] = [
     ("sampling", "sampled"),
 ];
 
-/// A name that no observation has. What it says was left out.
+/// An unrecognized field in an observation. Its value is ignored.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct UnknownName {
-    /// The name.
+    /// The field name as written.
     pub name: String,
-    /// The line in which it stands first.
+    /// Line number of its first occurrence.
     pub line: u64,
-    /// What it is probably called.
+    /// The field that was probably intended, if any.
     pub nearest: Option<&'static str>,
 }
 
-/// The names that were not known so far.
+/// The unknown field names seen so far, each with the line of its first occurrence.
 #[derive(Debug, Default)]
 pub(super) struct Unknown(BTreeMap<String, u64>);
 
 impl Unknown {
-    /// Looks at the names of an observation.
+    /// Records the unknown fields of the observation `value`.
     pub(super) fn look_at(&mut self, line: u64, value: &Value) {
         let names = value
             .as_object()
@@ -68,7 +68,7 @@ impl Unknown {
         }
     }
 
-    /// Each of them once, in the order of lines.
+    /// Returns each unknown field once, ordered by first occurrence.
     pub(super) fn finish(self) -> Vec<UnknownName> {
         let mut all: Vec<UnknownName> = self.0.into_iter().map(UnknownName::new).collect();
         all.sort_by_key(|name| name.line);
@@ -98,7 +98,7 @@ impl UnknownName {
     }
 }
 
-/// A word without what only styles of writing differ in.
+/// Lowercases `word` and removes separators, so that naming conventions do not affect comparisons.
 fn plain(word: &str) -> String {
     let letters = word.chars().filter(|letter| letter.is_alphanumeric());
     letters.take(64).flat_map(char::to_lowercase).collect()

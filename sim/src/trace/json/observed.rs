@@ -1,5 +1,5 @@
-//! Observations as JSON: what the lines of our traces carry, and what anybody
-//! may write about another implementation. Documented in `docs/trace.md`.
+//! JSON encoding of observations, used both in Raftworks traces and in traces from other
+//! implementations. The format is documented in `docs/trace.md`.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 use super::error::Problem;
 use crate::trace::{Applied, LogPart, Name, Observation, ObservedRole, SnapshotEnd, Voters};
 
-/// The names that an observation can have.
+/// All field names of an observation.
 pub(super) const NAMES: [&str; 16] = [
     "server",
     "time_us",
@@ -28,7 +28,7 @@ pub(super) const NAMES: [&str; 16] = [
     "applied",
 ];
 
-/// Several observations, without their times.
+/// Serializes observations as an array, omitting their timestamps.
 pub(super) fn all_to_json(all: &[Observation]) -> Value {
     all.iter().map(to_json).collect()
 }
@@ -70,7 +70,7 @@ fn to_json(seen: &Observation) -> Value {
     Value::Object(out)
 }
 
-/// How many decide is told only where that is no majority.
+/// Serializes voter sets. Quorum sizes are included only if they are not simple majorities.
 pub(super) fn members_to_json(members: &[Voters]) -> Value {
     let groups = members.iter().map(|group| {
         let mut out = json!({ "voters": group.names.iter().map(name_to_json).collect::<Value>() });
@@ -83,7 +83,7 @@ pub(super) fn members_to_json(members: &[Voters]) -> Value {
     groups.collect()
 }
 
-/// A name that is a number is written as one.
+/// Serializes a server name, as a JSON number if it is numeric.
 fn name_to_json(name: &Name) -> Value {
     match name.parse::<u64>() {
         Ok(number) if number.to_string() == **name => json!(number),
@@ -91,7 +91,7 @@ fn name_to_json(name: &Name) -> Value {
     }
 }
 
-/// Reads an observation. Names that are not known are left to others.
+/// Parses an observation, ignoring unknown fields.
 pub(super) fn from_json(value: &Value) -> Result<Observation, Problem> {
     let Value::Object(fields) = value else {
         return Err(Problem::NoObject);
@@ -126,7 +126,7 @@ pub(super) fn from_json(value: &Value) -> Result<Observation, Problem> {
 struct Fields<'a>(&'a Map<String, Value>);
 
 impl Fields<'_> {
-    /// A field, if it is there; it must be of the right kind.
+    /// Parses an optional field with `parse`. Fails if the field is present but invalid.
     fn field<T>(
         &self,
         name: &'static str,
@@ -143,12 +143,13 @@ impl Fields<'_> {
     }
 }
 
-/// Indices and terms: no more than any system reaches, so that sums are safe.
+/// Parses an integer below 2^62. Real indexes and terms never get that large, and the bound keeps
+/// sums from overflowing.
 pub(super) fn number(value: &Value) -> Option<u64> {
     value.as_u64().filter(|&number| number < 1 << 62)
 }
 
-/// Who, as a number or in words.
+/// Parses a server name: an unsigned integer or a string of 1 to 64 bytes.
 pub(super) fn name(value: &Value) -> Option<Name> {
     match value {
         Value::Number(number) => Some(Arc::from(number.as_u64()?.to_string())),
@@ -157,7 +158,7 @@ pub(super) fn name(value: &Value) -> Option<Name> {
     }
 }
 
-/// One group of voters, or two while the members change.
+/// Parses one voter set, or two during joint consensus.
 pub(super) fn members(value: &Value) -> Option<Arc<[Voters]>> {
     let groups = list(value, |group| {
         let mut names = list(group.get("voters")?, name)?;

@@ -1,5 +1,5 @@
-//! The lines of a trace of ours: a header with everything that decides the run,
-//! one line per event, and what came out. `docs/trace.schema.json` describes them.
+//! Exports a run in the Raftworks trace format: a header with all inputs of the run, one line per
+//! event, and a footer with the result. The schema is `docs/trace.schema.json`.
 
 use raftworks_core::Time;
 use serde_json::{Value, json};
@@ -10,10 +10,10 @@ use crate::run::Run;
 use crate::trace::{Observation, Watch, engine};
 use crate::world::World;
 
-/// The version of these lines.
+/// Version of the Raftworks trace format.
 pub const VERSION: u64 = 1;
 
-/// Tells a run from its beginning, line by line.
+/// Steps through a run from its start and produces its trace line by line.
 #[derive(Debug)]
 pub struct Telling {
     run: Run,
@@ -24,7 +24,8 @@ pub struct Telling {
 }
 
 impl Telling {
-    /// Of this run, which is at its beginning, up to this time.
+    /// Creates a writer that traces `run` up to time `until`. The playhead of `run` must be at the
+    /// start.
     pub fn new(run: Run, until: Time) -> Telling {
         debug_assert_eq!(run.moment(), 0, "it is told from the beginning");
         let (watch, first) = Watch::new(run.world());
@@ -37,8 +38,8 @@ impl Telling {
         }
     }
 
-    /// The first line: everything that decides the run, which has this text as its
-    /// scenario.
+    /// Returns the header line, which has all inputs needed to replay the run. `text` is the
+    /// scenario source.
     pub fn header(&self, text: &str) -> Value {
         let actions = self.run.actions().iter().map(ToString::to_string);
         json!({
@@ -47,7 +48,7 @@ impl Telling {
             "engine": engine().to_string(),
             "program": env!("CARGO_PKG_VERSION"),
             "scenario": text,
-            // A number of this size is not safe with all readers of JSON.
+            // The seed is a string because some JSON parsers lose precision on 64-bit integers.
             "seed": self.run.seed().to_string(),
             "until_us": self.until.0,
             "actions": actions.collect::<Vec<_>>(),
@@ -55,7 +56,7 @@ impl Telling {
         })
     }
 
-    /// The line of the next event; nothing when the run is over.
+    /// Simulates the next event and returns its line, or `None` if the run is over.
     pub fn event(&mut self) -> Option<Value> {
         self.run.next_event_by(self.until)?;
         let world = self.run.world();
@@ -68,17 +69,17 @@ impl Telling {
         Some(line)
     }
 
-    /// The last line: what came out. Nothing while another event comes before it.
+    /// Returns the footer line with the result of the run, or `None` if events remain.
     pub fn end(&self) -> Option<Value> {
         self.is_over().then(|| footer(self.run.world()))
     }
 
-    /// The run, up to where it was told.
+    /// Returns the run, positioned after the last traced event.
     pub fn run(&self) -> &Run {
         &self.run
     }
 
-    /// The same, when no more is to be told.
+    /// Consumes the writer and returns the run.
     pub fn into_run(self) -> Run {
         self.run
     }
@@ -100,7 +101,7 @@ fn footer(world: &World) -> Value {
     })
 }
 
-/// How many captions were shown.
+/// Returns the number of captions shown so far.
 pub fn said_so_far(world: &World) -> u32 {
     world.caption().map_or(0, |caption| caption.number)
 }

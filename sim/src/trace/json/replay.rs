@@ -1,5 +1,5 @@
-//! A trace of ours: what decides the run is in its first line, so that the rest
-//! can be replayed and compared, line by line.
+//! Replays a Raftworks trace. The header fully determines the run, so every later line can be
+//! regenerated and compared.
 
 use std::fmt;
 use std::sync::Arc;
@@ -13,55 +13,55 @@ use crate::run::{Run, RunAction};
 use crate::scenario::{Scenario, parse_run_action};
 use crate::trace::engine;
 
-/// The most actions of a reader.
+/// Maximum number of user actions in a header.
 pub const MAX_ACTIONS: usize = 1_000;
-/// What earlier programs of this version did not write yet: no difference where it is missing.
+/// A field that was added without a version change. Older traces omit it, which is not a mismatch.
 const ADDED: &str = "members";
-/// How much of a value is shown.
+/// Maximum number of characters of a value to show in a mismatch.
 const MAX_SHOWN_CHARS: usize = 80;
 
-/// What came of replaying a trace.
+/// The result of replaying a trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Replay {
-    /// The title of its scenario.
+    /// Title of the scenario.
     pub title: String,
-    /// Its seed.
+    /// Seed of the run.
     pub seed: u64,
-    /// How many events came out again.
+    /// Number of events that matched.
     pub events: u64,
-    /// Whether this program says of itself what the trace's program said.
+    /// Whether the trace was written by a simulator with the same engine digest as this one.
     pub same_engine: bool,
-    /// The first line that did not come out again.
+    /// The first line that did not match, if any.
     pub difference: Option<Difference>,
-    /// The lines that say nothing, in order.
+    /// Numbers of the blank lines, in ascending order.
     pub blank_lines: Vec<u64>,
 }
 
-/// The first thing that is not as the trace says.
+/// The first mismatch between a trace and its replay.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Difference {
-    /// The line, from 1 on.
+    /// Line number, starting at 1.
     pub line: u64,
-    /// What is different about it.
+    /// The kind of mismatch.
     pub what: Differs,
 }
 
-/// How a line differs from what was expected.
+/// The way in which a trace line differs from the replay.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Differs {
-    /// It is not there: the trace is truncated.
+    /// The trace ends without a footer.
     BreaksOff,
-    /// The run is over, and the trace has another event.
+    /// The replay has ended, but the trace has another event.
     RunIsOver,
-    /// The trace is over, and the run has another event.
+    /// The trace has reached its footer, but the replay has another event.
     EventFollows,
-    /// One of its values is another.
+    /// A field has a different value.
     Value {
-        /// Where it stands: `to.server`.
+        /// Path of the field, such as `to.server`.
         path: String,
-        /// What is there, if anything is.
+        /// The value in the trace, if present.
         found: Option<String>,
-        /// What was expected, if anything was.
+        /// The value in the replay, if present.
         expected: Option<String>,
     },
 }
@@ -89,13 +89,13 @@ impl fmt::Display for Differs {
 }
 
 impl Replay {
-    /// Whether every line came out again.
+    /// Returns whether every line matched.
     pub fn is_same(&self) -> bool {
         self.difference.is_none()
     }
 
-    /// How many events have happened when the one of this line has: each line is one, but
-    /// for the first, and for those that are blank.
+    /// Returns the number of events up to and including the one on `line`. Every non-blank line
+    /// after the header is one event.
     pub fn moment_of(&self, line: u64) -> u64 {
         let blank = self.blank_lines.partition_point(|&blank| blank < line);
         line.saturating_sub(1 + blank as u64)
@@ -131,7 +131,7 @@ impl fmt::Display for Replay {
     }
 }
 
-/// What decides the run.
+/// The inputs of a run, parsed from the first line of its trace.
 struct Header {
     text: String,
     scenario: Arc<Scenario>,
@@ -141,7 +141,7 @@ struct Header {
     same_engine: bool,
 }
 
-/// A trace that is being replayed.
+/// A replay in progress.
 #[derive(Debug)]
 pub(super) struct Replaying {
     telling: Telling,
@@ -151,7 +151,7 @@ pub(super) struct Replaying {
 }
 
 impl Replaying {
-    /// What the first line decides.
+    /// Starts a replay from the header line.
     pub(super) fn new(first: &Value, outlined: bool) -> Result<Replaying, Problem> {
         let header = header(first)?;
         let title = header.scenario.title.clone();
@@ -172,7 +172,7 @@ impl Replaying {
         })
     }
 
-    /// One more line.
+    /// Compares the next trace line with the replay.
     pub(super) fn line(&mut self, number: u64, line: &Value) -> Result<(), Problem> {
         if self.ended {
             return Err(Problem::AfterEnd);
@@ -196,8 +196,8 @@ impl Replaying {
         Ok(())
     }
 
-    /// What came of it, after this many lines, of which these were blank; the run, and the
-    /// text of its scenario.
+    /// Ends the replay after `lines` lines in total. Returns the result, the run and its scenario
+    /// text.
     pub(super) fn finish(mut self, lines: u64, blank_lines: Vec<u64>) -> (Replay, (Run, String)) {
         self.replay.blank_lines = blank_lines;
         if !self.ended && self.replay.difference.is_none() {
@@ -244,7 +244,7 @@ fn header(line: &Value) -> Result<Header, Problem> {
     })
 }
 
-/// What is different, if anything is.
+/// Returns the first mismatch between a trace line and its replayed counterpart.
 fn difference(found: &Value, expected: &Value) -> Option<Differs> {
     let (path, found, expected) = first_difference(String::new(), found, expected)?;
     Some(Differs::Value {
@@ -254,7 +254,8 @@ fn difference(found: &Value, expected: &Value) -> Option<Differs> {
     })
 }
 
-/// The first place where two values differ, and what is there in each.
+/// Returns the path of the first difference between two JSON values, and the value at that path in
+/// each.
 fn first_difference<'a>(
     path: String,
     found: &'a Value,
@@ -269,8 +270,8 @@ fn first_difference<'a>(
     };
     match (found, expected) {
         (Value::Object(a), Value::Object(b)) => {
-            // What is told of an event sums up at the end of its line: what is
-            // different in particular comes first.
+            // Compare `digest` last. It covers the whole event, so any other field gives a more
+            // specific message.
             let is_told =
                 |name: &&String| *name != "digest" && (*name != ADDED || a.contains_key(ADDED));
             // The wording of a note may change without any change in behavior.
@@ -292,7 +293,7 @@ fn first_difference<'a>(
     }
 }
 
-/// The start of what is there, if anything is.
+/// Formats `value` for a message, truncating it if necessary. Returns `None` for `null`.
 fn shown(value: &Value) -> Option<String> {
     let text = match value {
         Value::Null => return None,

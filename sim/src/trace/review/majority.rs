@@ -1,7 +1,7 @@
-//! Whether a majority stands behind what a leader does: its election, and what it commits.
+//! Three-valued quorum checks for a leader's election and commits.
 //!
-//! Of each voter it is known that it did its part, that it did not, or neither. A claim is
-//! violated only when those who did not are enough to prevent it, whatever the others did.
+//! Each voter is known to have contributed, known not to have, or unknown. A check fails only if
+//! the known non-contributors make a quorum impossible, whatever the unknown voters did.
 
 use std::sync::Arc;
 
@@ -9,45 +9,46 @@ use crate::trace::claim::Claim;
 use crate::trace::evidence::{Evidence, Missing};
 use crate::trace::observation::{Name, Voters};
 
-/// Something that takes a majority.
+/// An election or commit that requires a quorum.
 #[derive(Clone, Debug)]
 pub(super) struct Question {
-    /// The place in the trace.
+    /// Line number in the trace.
     pub line: u64,
-    /// Who did it.
+    /// The leader.
     pub server: Name,
-    /// In which term it leads.
+    /// The leader's term.
     pub term: u64,
-    /// What it commits, an index and the term of that entry; nothing when it was elected.
+    /// Index and, if known, term of the committed entry. `None` for an election.
     pub entry: Option<(u64, Option<u64>)>,
-    /// Who votes: several when that changed at the same moment, and any of them will do.
+    /// The configurations that may apply. There are two if the configuration changed in the same
+    /// observation, and a quorum in either is enough.
     pub members: Vec<Arc<[Voters]>>,
 }
 
-/// What is known of a voter.
+/// A voter's contribution to a quorum, as far as the trace shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Part {
-    /// It voted for the leader, or has the entry.
+    /// It voted for the leader or stored the entry.
     Done,
-    /// It did not, or has it not.
+    /// It provably did not.
     NotDone,
-    /// Nobody knows.
+    /// The trace does not show either.
     Unknown,
 }
 
-/// What comes of a question.
+/// The result of a [`QuorumCheck`].
 #[derive(Clone, Debug)]
 pub(super) enum Answer {
-    /// A majority is known.
+    /// A quorum is confirmed.
     Yes,
-    /// There can be none.
+    /// A quorum is impossible.
     No(Evidence),
-    /// It depends on what is not known.
+    /// The result depends on information that is not in the trace.
     Unknown(Missing),
 }
 
 impl Question {
-    /// What it asks about.
+    /// Returns the invariant that this check belongs to.
     pub(super) fn claim(&self) -> Claim {
         match self.entry {
             None => Claim::ElectedByMajority,
@@ -55,7 +56,7 @@ impl Question {
         }
     }
 
-    /// The answer, with what is known of each voter.
+    /// Evaluates the check, given each voter's status.
     pub(super) fn answer(&self, part: impl Fn(&Name) -> Part) -> Answer {
         let mut answer = None;
         for members in &self.members {
@@ -68,9 +69,10 @@ impl Question {
         answer.unwrap_or(Answer::Unknown(Missing::Members))
     }
 
-    /// While the members change, both groups must agree.
+    /// Evaluates the check for one configuration. Joint consensus needs a quorum in both voter
+    /// sets.
     fn answer_of(&self, members: &[Voters], part: &impl Fn(&Name) -> Part) -> Answer {
-        // Some programs always name two groups, and leave one empty.
+        // Some implementations always report two voter sets and leave one empty.
         let groups = || members.iter().filter(|voters| !voters.names.is_empty());
         if groups().next().is_none() {
             return Answer::Unknown(Missing::Members);

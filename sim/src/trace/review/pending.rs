@@ -1,5 +1,8 @@
-//! Asks for a majority behind what leaders do, and waits with the verdict as long as
-//! what is observed at the same moment, or arrives late, can still change it.
+//! Deferred quorum checks.
+//!
+//! The votes or entries that justify a leader's action may appear in later lines, either with the
+//! same timestamp or because they were logged late. A check that does not pass immediately is
+//! therefore kept until time advances or the trace ends.
 
 use std::collections::btree_map::Entry;
 use std::sync::Arc;
@@ -12,14 +15,15 @@ use crate::trace::known::Known;
 use crate::trace::observation::{Name, Observation, Voters};
 
 impl Review {
-    /// All of these vote, unless the trace says who does.
+    /// Sets the voters to assume until the trace reports a configuration.
     #[must_use]
     pub fn with_voters(mut self, names: Vec<Name>) -> Review {
         self.members = (!names.is_empty()).then(|| [Voters::majority(names)].into());
         self
     }
 
-    /// What was observed at earlier times is complete once time goes on.
+    /// Advances to the time of `observation`. Earlier times are then complete, so their pending
+    /// checks are resolved.
     pub(super) fn go_on_to(&mut self, seen: &Observation) {
         if seen.time_us > self.now_us {
             self.settle();
@@ -29,7 +33,8 @@ impl Review {
         self.members = seen.members.clone().or(self.members.take());
     }
 
-    /// Who voted when this was observed: what the server knew before may still have counted.
+    /// Returns the configurations that may apply to the server's action: its current one and, if
+    /// that just changed, the previous one.
     pub(super) fn members_of(
         &self,
         known: &Known,
@@ -47,7 +52,7 @@ impl Review {
         }
     }
 
-    /// Nothing more is observed that could change the answers.
+    /// Resolves all pending checks. Call this once no further observation can affect them.
     pub(super) fn settle(&mut self) {
         for question in std::mem::take(&mut self.open) {
             let claim = question.claim();
@@ -100,7 +105,8 @@ impl Review {
         }
     }
 
-    /// What a voter had once counts, even when it lost it since.
+    /// Returns whether `voter` stored the entry. A voter that may have had it and lost it since
+    /// counts as unknown.
     fn entry_of(&self, voter: &Name, (index, term): (u64, Option<u64>), led: u64) -> Part {
         let Some(known) = self.servers.get(voter) else {
             return Part::Unknown;
@@ -110,7 +116,7 @@ impl Review {
         };
         let is_other = match known.term_at(index).zip(term) {
             Some((own, term)) => own != term,
-            // Whoever is still in an earlier term has taken nothing from this leader.
+            // A voter that is still in an earlier term has accepted nothing from this leader.
             None => known.term.is_some_and(|own| own < led),
         };
         match index <= last {
