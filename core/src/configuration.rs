@@ -7,7 +7,7 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::refusal::ConfigurationError;
+use crate::error::ConfigurationError;
 use crate::types::{Index, ServerId};
 
 /// A set of voters, learners and witnesses, with its quorum sizes.
@@ -30,7 +30,10 @@ use crate::types::{Index, ServerId};
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "serde", serde(try_from = "crate::serial::UncheckedMembers"))]
+#[cfg_attr(
+    feature = "serde",
+    serde(try_from = "crate::serialization::UncheckedMembers")
+)]
 pub struct Members {
     voters: Vec<ServerId>,
     learners: Vec<ServerId>,
@@ -336,7 +339,7 @@ fn ascending(ids: Vec<ServerId>) -> Result<Vec<ServerId>, ConfigurationError> {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(
     feature = "serde",
-    serde(try_from = "crate::serial::UncheckedConfiguration")
+    serde(try_from = "crate::serialization::UncheckedConfiguration")
 )]
 pub struct Configuration {
     members: Option<Members>,

@@ -253,6 +253,7 @@
 extern crate alloc;
 
 mod ablation;
+mod accessors;
 mod append;
 mod apply;
 mod config;
@@ -260,28 +261,27 @@ mod configuration;
 mod durability;
 mod election;
 mod entry;
-mod explain;
-mod forced;
+mod error;
+mod forced_reconfiguration;
 mod log;
 mod membership;
 mod message;
 mod note;
 mod note_text;
 mod output;
-mod parts;
 mod progress;
-mod query;
-mod random;
 mod read;
-mod refusal;
 mod replication;
+mod rng;
 mod role;
 mod round;
 mod rule;
 #[cfg(feature = "serde")]
-mod serial;
+mod serialization;
 mod server;
 mod snapshot;
+mod snapshot_transfer;
+mod status;
 pub mod storage;
 mod transfer;
 mod types;
@@ -289,7 +289,7 @@ mod types;
 pub use config::{Backoff, Config, ConfigError};
 pub use configuration::{Configuration, DisjointQuorums, Leave, Members, Quorums};
 pub use entry::{Command, Entry, Payload};
-pub use explain::{CommitStatus, ProposalStatus, ReadStatus};
+pub use error::{ChangeRefusal, ConfigurationError, NewServerError, ProposeRefusal, RestoreError};
 pub use log::{Log, Range};
 pub use membership::Change;
 pub use message::{Body, Message, ReceiveError};
@@ -300,14 +300,12 @@ pub use note::{
 pub use output::{HardState, LogWrite, Output, Saved, Write, WriteError};
 pub use progress::{CatchUp, Mode, Progress};
 pub use read::{ReadKind, ReadRefusal};
-pub use refusal::{
-    ChangeRefusal, ConfigurationError, NewServerError, ProposeRefusal, RestoreError,
-};
 pub use role::Role;
 pub use rule::Rule;
 #[cfg(feature = "ablation")]
 pub use rule::{RuleGroup, Rules};
 pub use server::Server;
 pub use snapshot::{Install, Snapshot, SnapshotError, SnapshotWrite};
+pub use status::{CommitStatus, ProposalStatus, ReadStatus};
 pub use transfer::TransferRefusal;
 pub use types::{Index, Position, ReadId, Round, ServerId, Term, Time, WriteId};

@@ -8,7 +8,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::entry::{Entry, Payload};
-use crate::refusal::RestoreError;
+use crate::error::RestoreError;
 use crate::snapshot::Snapshot;
 use crate::types::{Index, Position, Term};
 

@@ -10,10 +10,10 @@ use alloc::vec::Vec;
 
 use crate::configuration::{Configuration, Leave, Members, Quorums};
 use crate::entry::{Command, Payload};
+use crate::error::ChangeRefusal;
 use crate::log::Log;
 use crate::note::{Note, Observer, StepDownReason, TimerReason, VoteRefusal};
 use crate::progress::Progress;
-use crate::refusal::ChangeRefusal;
 use crate::role::RoleState;
 use crate::rule::Rule;
 use crate::server::Server;

@@ -116,7 +116,7 @@ pub enum Body<C> {
         /// Byte offset of `data` within the snapshot.
         offset: u64,
         /// The chunk's contents.
-        #[cfg_attr(feature = "serde", serde(with = "crate::serial::bytes"))]
+        #[cfg_attr(feature = "serde", serde(with = "crate::serialization::bytes"))]
         data: Vec<u8>,
         /// Whether this is the last chunk.
         done: bool,

@@ -9,8 +9,8 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 
 use crate::config::Config;
-use crate::parts::{Outgoing, PartWindow};
 use crate::snapshot::Snapshot;
+use crate::snapshot_transfer::{Outgoing, PartWindow};
 use crate::types::{Index, Round, ServerId, Time};
 
 /// The way in which the leader replicates to a follower.

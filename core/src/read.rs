@@ -11,7 +11,7 @@ use crate::entry::Command;
 use crate::message::Body;
 use crate::note::{Note, Observer};
 use crate::output::Output;
-use crate::random::Random;
+use crate::rng::Random;
 use crate::role::{Leader, RoleState};
 use crate::rule::Rule;
 use crate::server::Server;

@@ -9,14 +9,14 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::entry::{Command, Entry, Payload};
+use crate::error::ProposeRefusal;
 use crate::message::Body;
 use crate::note::{CommitReason, Note, Observer, StepDownReason};
-use crate::parts::Line;
 use crate::progress::{Mode, Progress, Retreat, Window};
-use crate::refusal::ProposeRefusal;
 use crate::role::RoleState;
 use crate::rule::Rule;
 use crate::server::Server;
+use crate::snapshot_transfer::Line;
 use crate::types::{Index, Position, Round, ServerId, Time};
 
 /// Parameters for sending to one follower during a replication pass.

@@ -11,18 +11,18 @@ use crate::configuration::Configuration;
 use crate::durability::Durability;
 use crate::election::Credentials;
 use crate::entry::Command;
+use crate::error::{NewServerError, RestoreError};
 use crate::log::Log;
 use crate::membership::Configurations;
 use crate::message::{Body, Message, ReceiveError};
 use crate::note::{Note, Observer, StepDownReason, TimerReason};
 use crate::output::{HardState, Output, Saved};
-use crate::parts::Incoming;
-use crate::random::Random;
 use crate::read::{PendingRead, ReadRefusal, names_begin_at};
-use crate::refusal::{NewServerError, RestoreError};
+use crate::rng::Random;
 use crate::role::{Role, RoleState};
 use crate::rule::Rule;
 use crate::snapshot::{Restoring, Snapshot};
+use crate::snapshot_transfer::Incoming;
 use crate::types::{Index, ReadId, ServerId, Term, Time, WriteId};
 
 /// Capacity of the outbox. Further messages are dropped, which is safe because Raft tolerates

@@ -14,11 +14,11 @@ use crate::log::Log;
 use crate::message::{Body, Message, ReceiveError};
 use crate::note::{CommitReason, Note, Observer};
 use crate::output::Output;
-use crate::parts::Incoming;
 use crate::progress::{Mode, Progress};
 use crate::role::RoleState;
 use crate::rule::Rule;
 use crate::server::Server;
+use crate::snapshot_transfer::Incoming;
 use crate::types::{Index, Position, Round, ServerId, Term, WriteId};
 
 /// Metadata for a snapshot of the state machine. The application stores the data.
@@ -55,7 +55,7 @@ pub enum SnapshotWrite {
         /// Byte offset of the chunk. All earlier bytes have already been written.
         offset: u64,
         /// The chunk's contents.
-        #[cfg_attr(feature = "serde", serde(with = "crate::serial::bytes"))]
+        #[cfg_attr(feature = "serde", serde(with = "crate::serialization::bytes"))]
         data: Vec<u8>,
         /// Set on the last chunk, which makes this snapshot the current one.
         installs: Option<Install>,

@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 
 use crate::configuration::{Configuration, Members};
 use crate::entry::{Entry, Payload};
+use crate::error::ConfigurationError;
 use crate::output::{HardState, LogWrite, Saved, Write};
-use crate::refusal::ConfigurationError;
 use crate::types::{Position, ServerId, Term, WriteId};
 
 /// Number of terms that a forced entry skips. Other servers may have entries from the next few

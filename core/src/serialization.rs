@@ -9,7 +9,7 @@ use serde::Deserialize;
 use serde::de::{Deserializer, SeqAccess, Visitor};
 
 use crate::configuration::{Configuration, Leave, Members, Quorums};
-use crate::refusal::ConfigurationError;
+use crate::error::ConfigurationError;
 use crate::types::ServerId;
 
 /// The serialized form of [`Members`], before validation.
