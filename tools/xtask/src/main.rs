@@ -2,27 +2,11 @@
 //!
 //! Each task installs the tools that it needs, and prints the commands that it runs.
 
-mod bench;
-mod browsers;
-mod campaign;
-mod check;
-mod many_machines;
-mod offline;
-mod optimize;
-mod package;
-mod page;
-mod published;
-mod recipes;
-mod release;
-mod reproducible;
+mod build;
+mod ci;
+mod install;
+mod measure;
 mod run;
-mod serve;
-mod site;
-mod size;
-mod split;
-mod test;
-mod tidy;
-mod tools;
 
 use std::process::ExitCode;
 
@@ -52,7 +36,7 @@ enum Command {
     /// Build the playground, the book, the API docs and the npm package into dist/
     Site {
         /// URL at which the site will be hosted, for snippets and links
-        #[arg(long, value_name = "URL", value_parser = site::parse_base_url)]
+        #[arg(long, value_name = "URL", value_parser = build::site::parse_base_url)]
         base_url: Option<String>,
         /// Reuse the playground that is already in dist/
         #[arg(long)]
@@ -127,32 +111,32 @@ pub(crate) type Outcome<T = ()> = Result<T, String>;
 
 fn main() -> ExitCode {
     let outcome = run::enter_root().and_then(|()| match Arguments::parse().command {
-        Command::Serve { port, release } => serve::run(port, release),
-        Command::Build => page::build(),
+        Command::Serve { port, release } => build::serve::run(port, release),
+        Command::Build => build::playground::build(),
         Command::Site {
             base_url,
             keep_page,
-        } => site::build(keep_page, base_url.as_deref(), None),
-        Command::Check => check::all(),
-        Command::Test { full, only, list } => test::run(full, only.as_deref(), list),
-        Command::Campaign { only, list } => campaign::run(only.as_deref(), list),
-        Command::Size => page::build().and_then(|()| size::print()),
+        } => build::site::build(keep_page, base_url.as_deref(), None),
+        Command::Check => ci::check::all(),
+        Command::Test { full, only, list } => ci::test::run(full, only.as_deref(), list),
+        Command::Campaign { only, list } => measure::campaign::run(only.as_deref(), list),
+        Command::Size => build::playground::build().and_then(|()| build::size::print()),
         Command::Bench {
             find: true, words, ..
-        } => bench::find(&words),
+        } => measure::bench::find(&words),
         Command::Bench {
             libraries: true, ..
-        } => bench::libraries(),
-        Command::Bench { .. } => bench::figures(),
-        Command::Optimize => optimize::command_line().map(drop),
-        Command::ModelCheck { all } => bench::explore(all),
+        } => measure::bench::libraries(),
+        Command::Bench { .. } => measure::bench::figures(),
+        Command::Optimize => measure::pgo::command_line().map(drop),
+        Command::ModelCheck { all } => measure::bench::explore(all),
         Command::Mutants {
             subtle: true,
             list,
             names,
-        } => bench::subtle(&names, list),
-        Command::Mutants { names, .. } => bench::mutants(&names),
-        Command::Shots { readme } => page::shots(readme),
+        } => measure::bench::subtle(&names, list),
+        Command::Mutants { names, .. } => measure::bench::mutants(&names),
+        Command::Shots { readme } => build::playground::shots(readme),
     });
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

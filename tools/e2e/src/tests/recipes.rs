@@ -1,4 +1,4 @@
-//! Opens the sites that `tools/xtask/src/recipes.rs` builds from `docs/embed-docs.md`.
+//! Opens the sites that `tools/xtask/src/ci/recipes.rs` builds from `docs/embed-docs.md`.
 
 use super::{Test, once, test};
 use crate::browser::{Browser, Step};

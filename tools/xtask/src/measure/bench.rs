@@ -4,9 +4,10 @@
 
 use std::process::Command;
 
+use crate::Outcome;
+use crate::build::{playground, size};
+use crate::install::tools::WASM;
 use crate::run::{cargo, run};
-use crate::tools::WASM;
-use crate::{Outcome, page, size};
 
 /// How the simulator is compiled for speed in WebAssembly, where calls that hand over
 /// large values cost more than elsewhere.
@@ -25,7 +26,7 @@ pub(crate) fn figures() -> Outcome {
         "raftworks-sim",
     ]);
     run(events.args(["--example", "events"]))?;
-    page::build()?;
+    playground::build()?;
     size::print()?;
     let mut stepping = cargo(&["build", "--release", "--quiet", "--package", "stepping"]);
     stepping.args(["--target", WASM, "--target-dir", "target/bench"]);
@@ -33,7 +34,7 @@ pub(crate) fn figures() -> Outcome {
     println!("RUSTFLAGS={FOR_SPEED}");
     run(stepping.env("RUSTFLAGS", FOR_SPEED))?;
     let stepping = format!("target/bench/{WASM}/release/stepping.wasm");
-    run(&mut page::end_to_end(&[
+    run(&mut playground::end_to_end(&[
         "figures",
         "--stepping",
         &stepping,

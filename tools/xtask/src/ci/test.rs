@@ -6,8 +6,12 @@ use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
+use crate::Outcome;
+use crate::build::{npm_package, playground, site, size};
+use crate::ci::{check, release};
+use crate::install::{browsers, tools};
+use crate::measure::bench;
 use crate::run::{cargo, run as run_command};
-use crate::{Outcome, bench, browsers, check, package, page, release, site, size, tools};
 
 /// One step of the test suite or the campaign.
 #[derive(Clone, Copy)]
@@ -66,7 +70,7 @@ const FULL_BROWSER: &[Step] = &[
     step(
         "package",
         "the npm tarball in TypeScript, Node and a React app",
-        package::test,
+        npm_package::test,
     ),
     step("firefox", "end-to-end tests in Firefox", firefox),
     step("webkit", "end-to-end tests in WebKit", webkit),
@@ -201,7 +205,7 @@ pub(crate) fn run_steps(command: &str, all: &[Step], only: Option<&str>, list: b
 }
 
 fn build() -> Outcome {
-    page::build()?;
+    playground::build()?;
     size::check()
 }
 
@@ -338,7 +342,7 @@ fn views() -> Outcome {
 }
 
 fn in_chromium(words: &[&str]) -> Outcome {
-    let mut command = page::end_to_end(words)?;
+    let mut command = playground::end_to_end(words)?;
     command.envs(browsers::headless_shell().map(|shell| ("CHROMIUM", shell)));
     // One test builds a book.
     command.env("PATH", tools::mdbook()?);

@@ -5,8 +5,9 @@ use std::path::Path;
 use serde_json::Value;
 
 use crate::Outcome;
+use crate::ci::{release, tidy};
+use crate::install::tools;
 use crate::run::{cargo, output, run};
-use crate::{release, tidy, tools};
 
 /// Runs all checks except [`docs`], the quickest first.
 pub(crate) fn all() -> Outcome {

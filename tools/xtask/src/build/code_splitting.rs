@@ -9,9 +9,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::Outcome;
-use crate::page::{DIST, NAME};
+use crate::build::playground::{DIST, NAME};
+use crate::install::tools;
 use crate::run::run;
-use crate::tools;
 
 /// Linker flag that keeps the relocations.
 pub(crate) const LINK: &str = " -Clink-arg=--emit-relocs";

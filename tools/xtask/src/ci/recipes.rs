@@ -11,9 +11,11 @@ use std::process::Command;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 use serde_json::json;
 
-use crate::page::{self, DIST};
+use crate::Outcome;
+use crate::build::playground::DIST;
+use crate::build::{npm_package, playground};
+use crate::install::tools;
 use crate::run::{cargo, run as run_command};
-use crate::{Outcome, package, tools};
 
 const PAGE: &str = "docs/embed-docs.md";
 /// The placeholder for the player's URL. In the test, the player is at the root of the server.
@@ -46,12 +48,13 @@ const BUILDS: [(&str, &str); 6] = [
 
 /// Builds every recipe and checks it in a browser.
 pub(crate) fn check() -> Outcome {
-    page::built()?;
+    playground::built()?;
     let absolute = |path: &Path| std::path::absolute(path).map_err(|error| error.to_string());
     let folder = absolute(&Path::new(DIST).join("recipes"))?;
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder).map_err(|error| error.to_string())?;
-    let package = package::pack(None)?.ok_or("the recipes need npm; install Node and try again")?;
+    let package =
+        npm_package::pack(None)?.ok_or("the recipes need npm; install Node and try again")?;
     let copy = folder.join(package.file_name().unwrap_or_default());
     std::fs::copy(&package, copy).map_err(|error| error.to_string())?;
 
@@ -70,7 +73,7 @@ pub(crate) fn check() -> Outcome {
         shell(command, &folder.join(directory), &path)?;
     }
     docusaurus(&folder.join("docusaurus"))?;
-    let mut test = page::end_to_end(&["test", "--filter", "every_recipe_shows_a_cluster"])?;
+    let mut test = playground::end_to_end(&["test", "--filter", "every_recipe_shows_a_cluster"])?;
     let result = run_command(test.env("RECIPES", "1"));
     if result.is_ok() {
         // The results are not part of the site.

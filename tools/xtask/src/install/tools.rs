@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::Outcome;
-use crate::published::{self, TRUNK};
+use crate::install::prebuilt::{self, TRUNK};
 use crate::run::{cargo, output, run};
 
 const BINARYEN: &str = "132.0.0";
@@ -86,7 +86,7 @@ fn fetch(name: &str, version: &str, why: &str, root: &Path) -> bool {
             return true;
         }
     }
-    if published::fetch(name, version, &root.join("bin")) {
+    if prebuilt::fetch(name, version, &root.join("bin")) {
         println!("Fetched {name} {version} from its makers: {why}.");
         return true;
     }

@@ -6,8 +6,9 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use serde_json::Value;
 
+use crate::Outcome;
+use crate::install::{browsers, tools};
 use crate::run::{cargo, output, run, shown};
-use crate::{Outcome, browsers, tools};
 
 /// Lints the workflows with actionlint, which passes their shell commands to `shellcheck`.
 pub(crate) fn lint_workflows() -> Outcome {

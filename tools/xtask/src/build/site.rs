@@ -4,9 +4,11 @@
 use std::path::Path;
 use std::process::Command;
 
-use crate::page::{self, DIST};
+use crate::Outcome;
+use crate::build::playground::DIST;
+use crate::build::{npm_package, playground};
+use crate::install::tools;
 use crate::run::{cargo, copy_folder, files_in, run};
-use crate::{Outcome, package, tools};
 
 /// Crates whose API documentation is published.
 const CRATES: [&str; 3] = ["raftworks-core", "raftworks-sim", "raftworks-labs"];
@@ -38,9 +40,9 @@ pub(crate) fn build(
     preprocessor: Option<&str>,
 ) -> Outcome {
     if keep_page {
-        page::built()?;
+        playground::built()?;
     } else {
-        page::build()?;
+        playground::build()?;
     }
     let book_folder = Path::new(DIST).join("book");
     book(&book_folder, base_url, preprocessor)?;
@@ -49,7 +51,8 @@ pub(crate) fn build(
     let api = Path::new(DIST).join("api");
     let _ = std::fs::remove_dir_all(&api);
     copy_folder(Path::new(API).join("doc"), &api)?;
-    package::pack(base_url)?.ok_or("the book links to the npm tarball; install Node.js and npm")?;
+    npm_package::pack(base_url)?
+        .ok_or("the book links to the npm tarball; install Node.js and npm")?;
     println!("The site is in {DIST}/; copy it to any folder of any static host.");
     Ok(())
 }

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use crate::Outcome;
+use crate::install::tools::crate_tool;
 use crate::run::run;
-use crate::tools::crate_tool;
 
 const GECKODRIVER: &str = "0.37.1";
 

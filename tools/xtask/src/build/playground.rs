@@ -3,8 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use crate::Outcome;
+use crate::build::{code_splitting, service_worker};
+use crate::install::{browsers, tools};
 use crate::run::{cargo, files_in, run};
-use crate::{Outcome, browsers, offline, split, tools};
 
 /// Output folder.
 pub(crate) const DIST: &str = "dist";
@@ -20,15 +22,15 @@ pub(crate) fn build() -> Outcome {
     let mut trunk = Command::new("trunk");
     trunk.args(["build", "--release"]).env("PATH", &tools.path);
     if tools.splitter {
-        trunk.args(["--features", split::FEATURE]);
-        run(trunk.env(FLAGS, remap_paths() + split::LINK))?;
-        split::cut(&tools)?;
+        trunk.args(["--features", code_splitting::FEATURE]);
+        run(trunk.env(FLAGS, remap_paths() + code_splitting::LINK))?;
+        code_splitting::cut(&tools)?;
     } else {
         run(trunk.env(FLAGS, remap_paths()))?;
         println!("Built as one module: everything works, but the first download is larger.");
     }
     minify(&tools)?;
-    offline::write(Path::new(DIST))?;
+    service_worker::write(Path::new(DIST))?;
     println!("The playground is in {DIST}/; copy it to any folder of any static host.");
     Ok(())
 }
@@ -56,7 +58,7 @@ fn minify(tools: &tools::Tools) -> Outcome {
             .env("PATH", &tools.path))?;
     }
     if tools.esbuild {
-        // `offline::write` still has to find its placeholders in the service worker.
+        // `service_worker::write` still has to find its placeholders in the service worker.
         let texts = with_extension(&["js", "css"]).filter(|it| !it.ends_with("offline.js"));
         run(Command::new("esbuild")
             .args(["--minify", "--allow-overwrite", "--log-level=error"])

@@ -5,9 +5,11 @@ use std::path::Path;
 use std::process::{Child, Command};
 use std::time::{Duration, SystemTime};
 
-use crate::page::DIST;
+use crate::Outcome;
+use crate::build::playground::DIST;
+use crate::build::site;
+use crate::install::tools;
 use crate::run::{copy_folder, shown};
-use crate::{Outcome, site, tools};
 
 /// The book is kept here, because Trunk empties `dist/` on every rebuild.
 const BOOK: &str = "target/serve-book";

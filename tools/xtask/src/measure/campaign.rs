@@ -3,9 +3,11 @@
 use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use crate::Outcome;
+use crate::ci::test::{Step, run_steps};
+use crate::ci::{deploy, recipes, reproducible};
+use crate::measure::{bench, pgo};
 use crate::run::{cargo, run as run_command};
-use crate::test::{Step, run_steps};
-use crate::{Outcome, bench, many_machines, optimize, recipes, reproducible};
 
 const STEPS: &[Step] = &[
     Step {
@@ -16,7 +18,7 @@ const STEPS: &[Step] = &[
     Step {
         name: "many-machines",
         what: "the scripts in deploy/ resume a killed task and match a single run",
-        run: many_machines::check,
+        run: deploy::check,
     },
     Step {
         name: "seeds",
@@ -86,7 +88,7 @@ fn convictions() -> Outcome {
 /// Explores a million seeds: each day other ones, which nobody has seen. On the same day it
 /// goes on where it was stopped.
 fn million(found: &str, how: &[&str]) -> Outcome {
-    let program = optimize::command_line()?;
+    let program = pgo::command_line()?;
     let today = SystemTime::now().duration_since(UNIX_EPOCH);
     let day = today.map_or(0, |since| since.as_secs() / (24 * 60 * 60));
     let found = program.with_file_name(format!("{found}-{day}.jsonl"));
@@ -119,7 +121,7 @@ fn rules() -> Outcome {
 }
 
 fn kills() -> Outcome {
-    longer("store", "kills", "", ("STORE_SECONDS", "600"))
+    longer("store", "fault_injection", "", ("STORE_SECONDS", "600"))
 }
 
 fn what_if() -> Outcome {

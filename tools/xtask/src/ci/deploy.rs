@@ -5,8 +5,9 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use crate::Outcome;
+use crate::install::{browsers, tools};
 use crate::run::{output, run};
-use crate::{Outcome, browsers, tools};
 
 /// Programs that the test needs, and their Debian packages.
 const PROGRAMS: [(&str, &str); 12] = [

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::Outcome;
+use crate::install::tools;
 use crate::run::{cargo, host, output, run};
-use crate::tools;
 
 /// Where everything of it is.
 const FOLDER: &str = "target/optimized";

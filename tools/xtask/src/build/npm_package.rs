@@ -5,9 +5,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::page::{self, DIST};
+use crate::Outcome;
+use crate::build::playground::{self, DIST};
+use crate::install::tools;
 use crate::run::{copy_folder, files_in, output, run};
-use crate::{Outcome, tools};
 
 /// The folder in which the package is assembled.
 const STAGING: &str = "./target/raft-playground";
@@ -34,7 +35,7 @@ const PLAYGROUND_LINK: &str = "data-playground=\"index.html\"";
 /// Packs the player in `dist/` and returns the tarball's path, or `None` if npm is missing.
 ///
 /// The packed player links to the playground at `base_url`, which
-/// [`parse_base_url`](crate::site::parse_base_url) has validated. Without one, it has no link.
+/// [`parse_base_url`](crate::build::site::parse_base_url) has validated. Without one, it has no link.
 pub(crate) fn pack(base_url: Option<&str>) -> Outcome<Option<PathBuf>> {
     if output(Command::new("npm").arg("--version")).is_none() {
         println!("npm is not installed; skipping the npm package.");
@@ -80,7 +81,7 @@ pub(crate) fn test() -> Outcome {
     let html = html.ok_or(format!("failed: node {PROJECTS}/react/server.js"))?;
     let index = react.join("index.html");
     fs::write(&index, html).map_err(at(&index))?;
-    run(page::end_to_end(&["test", "--filter", "react_app"])?.env("REACT_APP", &react))
+    run(playground::end_to_end(&["test", "--filter", "react_app"])?.env("REACT_APP", &react))
 }
 
 /// Copies a project from `embed/tests` and installs the tarball in it. Returns its folder.
@@ -141,14 +142,14 @@ mod tests {
 
     #[test]
     fn the_package_has_the_workspace_version() {
-        let manifest = include_str!("../../../embed/package.json");
+        let manifest = include_str!("../../../../embed/package.json");
         let manifest: serde_json::Value = serde_json::from_str(manifest).unwrap();
         assert_eq!(manifest["version"], env!("CARGO_PKG_VERSION"));
     }
 
     #[test]
     fn the_packed_player_links_to_the_base_url_or_to_nothing() {
-        let html = include_str!("../../../embed.html");
+        let html = include_str!("../../../../embed.html");
         let hosted = link_to_playground(html, Some("https://example.com/raftworks/")).unwrap();
         assert!(hosted.contains("data-playground=\"https://example.com/raftworks/index.html\""));
         let unhosted = link_to_playground(html, None).unwrap();

@@ -6,9 +6,11 @@ use std::path::Path;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
-use crate::page::DIST;
+use crate::Outcome;
+use crate::build::code_splitting;
+use crate::build::playground::DIST;
+use crate::install::tools;
 use crate::run::{cargo, run};
-use crate::{Outcome, split, tools};
 
 /// Limits in bytes, after brotli compression.
 const FIRST_ANIMATION_LIMIT: usize = 30_000;
@@ -126,7 +128,7 @@ pub(crate) fn check() -> Outcome {
 pub(crate) fn print() -> Outcome {
     let within_limits = check();
     println!("Loaded on first use");
-    for module in split::lazy_parts(Path::new(DIST)).map_err(|error| error.to_string())? {
+    for module in code_splitting::lazy_parts(Path::new(DIST)).map_err(|error| error.to_string())? {
         let file = module.file_name().unwrap_or_default().to_string_lossy();
         line(
             file.split('-').next().unwrap_or_default(),

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::Outcome;
-use crate::page::DIST;
+use crate::build::playground::DIST;
 use crate::run::{cargo, files_in, run};
 
 /// Builds two clones of the last commit in different folders, and compares the results.

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use std::{env, fs, io, process, thread};
 
 use raftworks_core::ServerId;
-use raftworks_sim::linearizability::{Call, Search, Step, Value, Verdict};
+use raftworks_sim::check::linearizability::{Call, Search, Step, Value, Verdict};
 use store::client::Client;
 use store::machine::Write;
 

@@ -1,0 +1,15 @@
+//! Tasks that produce the playground and the site.
+//!
+//! - [`playground`]: the optimized build, which uses [`code_splitting`] and [`service_worker`].
+//! - [`site`]: the playground together with the book and the API documentation.
+//! - [`npm_package`]: the package for embedding the player.
+//! - [`size`]: download sizes and their limits.
+//! - [`serve`]: the development server.
+
+pub(crate) mod code_splitting;
+pub(crate) mod npm_package;
+pub(crate) mod playground;
+pub(crate) mod serve;
+pub(crate) mod service_worker;
+pub(crate) mod site;
+pub(crate) mod size;

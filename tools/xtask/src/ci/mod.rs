@@ -1,0 +1,15 @@
+//! Checks and tests that run in continuous integration and before a release.
+//!
+//! - [`check`]: formatting and lints, plus repository hygiene ([`tidy`]).
+//! - [`test`](mod@test): the test suite as a list of steps.
+//! - [`recipes`]: the book's embedding instructions.
+//! - [`deploy`]: the files that spread fuzzing over many machines.
+//! - [`release`] and [`reproducible`]: workflows, crate packages and reproducible builds.
+
+pub(crate) mod check;
+pub(crate) mod deploy;
+pub(crate) mod recipes;
+pub(crate) mod release;
+pub(crate) mod reproducible;
+pub(crate) mod test;
+pub(crate) mod tidy;
