@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
-use raftworks_sim::shrink::Target;
+use raftworks_sim::fuzz::shrink::Target;
 
 use crate::check::counted;
 use crate::exit::{print, print_json, status, success_if, verdict};

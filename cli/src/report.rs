@@ -2,10 +2,10 @@
 
 use std::fmt::Write as _;
 
-use raftworks_sim::liveness::NAME;
-use raftworks_sim::report::{
+use raftworks_sim::analysis::report::{
     LinearizabilityReport, OperationReport, ServerReport, ViolationReport, role_name,
 };
+use raftworks_sim::check::liveness::NAME;
 use raftworks_sim::{Protection, Rule, World};
 use raftworks_view::words::time;
 use serde::Serialize;
@@ -91,8 +91,8 @@ struct ActionReport<'a> {
     waiting: usize,
 }
 
-impl<'a> From<&'a raftworks_sim::recovery_report::Report> for ActionReport<'a> {
-    fn from(report: &'a raftworks_sim::recovery_report::Report) -> ActionReport<'a> {
+impl<'a> From<&'a raftworks_sim::analysis::impact::Report> for ActionReport<'a> {
+    fn from(report: &'a raftworks_sim::analysis::impact::Report) -> ActionReport<'a> {
         ActionReport {
             time_us: report.at.0,
             action: &report.action,

@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use clap::Args;
 use raftworks_labs::worlds::{self, App};
-use raftworks_sim::liveness::{self, Recovery};
-use raftworks_sim::recovery_report::{Report, Reports};
+use raftworks_sim::analysis::impact::{Report, Reports};
+use raftworks_sim::check::liveness::{self, Recovery};
 use raftworks_sim::scenario::{Judge, Verdict, parse_time};
 use raftworks_sim::trace::json::{json_line, said_so_far};
 use raftworks_sim::{Run, Time, World};

@@ -6,8 +6,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
-use raftworks_sim::shrink::{Found, Shrinker, Target};
-use raftworks_sim::{PROPERTIES, Property, Scenario, liveness};
+use raftworks_sim::check::liveness;
+use raftworks_sim::fuzz::shrink::{Found, Shrinker, Target};
+use raftworks_sim::{PROPERTIES, Property, Scenario};
 use raftworks_view::words::time;
 
 use crate::check::counted;

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::why::Question;
+use raftworks_sim::analysis::causes::Question;
 use raftworks_sim::{Client, Run, Time, World};
 use raftworks_view::why::answer;
 

@@ -6,7 +6,8 @@ use std::process::Command;
 use std::sync::Arc;
 
 use pulldown_cmark::{Event, Options, Parser, Tag};
-use raftworks_sim::{Run, Scenario, save};
+use raftworks_sim::replay::export;
+use raftworks_sim::{Run, Scenario};
 use raftworks_view::escape;
 use serde_json::{Value, json};
 
@@ -302,7 +303,7 @@ fn rustc_reads_back_the_scenario_of_a_saved_test() {
     let (mut program, mut expected) = (String::new(), String::new());
     for text in strings() {
         let scenario = Arc::new(Scenario::parse(&scenario_with(&text)).expect("a scenario"));
-        let test = save::as_test(&Run::new(Arc::clone(&scenario), 1), &text);
+        let test = export::as_test(&Run::new(Arc::clone(&scenario), 1), &text);
         let (_, rest) = test.split_once("let text = ").expect("the scenario");
         let (literal, _) = rest.rsplit_once("let actions: [").expect("the actions");
         // Without --test, rustc parses the test but does not need its dependencies.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::outlook::{Outlook, Standing};
+use raftworks_sim::check::availability::{Outlook, Standing};
 use raftworks_sim::{Host, Scenario, ServerId, World};
 
 /// A run that takes more events than this is given up.

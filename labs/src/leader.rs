@@ -1,7 +1,7 @@
 //! Who should lead? A leader has confirmed a write when the quickest servers that it takes have
 //! stored it, so that in a cluster of several places it matters where the leader is.
 
-use raftworks_sim::settings::{Distribution, Span};
+use raftworks_sim::world::settings::{Distribution, Span};
 use raftworks_sim::{Configuration, Index, ServerId, World};
 
 /// How long it takes until a write is committed if each of those leads who can: about, in

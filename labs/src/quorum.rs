@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use raftworks_sim::outlook::{self, Service};
+use raftworks_sim::check::availability::{self, Service};
 use raftworks_sim::{Configuration, Index, ServerId, World};
 
 /// The most voters of which all sets are tried.
@@ -198,7 +198,7 @@ impl Quorums {
 
     /// What of a cluster decides how it stands, as the simulator's own outlook sees it.
     pub fn reach(&self, world: &World) -> Reach {
-        let now = outlook::Outlook::new(world);
+        let now = availability::Outlook::new(world);
         let both = |a, b| a == b || (now.gets_through(a, b) && now.gets_through(b, a));
         let reached = |a: &ServerId| set_of(&self.voters, |b| both(*a, *b));
         Reach {

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use raftworks_sim::settings::Distribution;
+use raftworks_sim::world::settings::Distribution;
 use raftworks_sim::{Host, LinkSettings, Span, World};
 
 use crate::bench::{Line, Outcome, Timing};

@@ -21,89 +21,57 @@
 //! assert!(run.world().violations().is_empty());
 //! ```
 
-pub mod action;
-pub mod attack;
+pub mod analysis;
 pub mod check;
-pub mod chunked;
 pub mod client;
-pub mod clock;
-pub mod command;
-pub mod coverage;
-pub mod digest;
-pub mod disk;
-mod draw;
-pub mod event;
 pub mod fault;
-pub mod finding;
-pub mod flight;
-pub mod history;
-pub mod host;
-pub mod linearizability;
-pub mod link;
-pub mod liveness;
-mod lognormal;
+pub mod fuzz;
+pub mod net;
 pub mod node;
-pub mod outline;
-pub mod outlook;
-pub mod proof;
-pub mod protection;
-pub mod pulse;
-mod queue;
-pub mod recovery_report;
-pub mod refusal;
-#[cfg(feature = "report")]
-pub mod report;
-mod rule;
-pub mod run;
-pub mod save;
+pub mod replay;
+mod rng;
 pub mod scenario;
-pub mod settings;
-pub mod shrink;
-pub mod spec;
-pub mod store;
-pub mod swarm;
+pub mod security;
 pub mod trace;
-pub mod why;
-pub mod workload;
 pub mod world;
 
-pub use action::{Action, Author, Hindrance, MemberChange, Selector, Skipped};
-pub use attack::{Attack, Lie, Passing, Trick};
-pub use check::{
+pub use check::coverage::{Coverage, Covered};
+pub use check::history::{Explanation, History, Record, Told};
+pub use check::refinement::{Changed, Departure};
+pub use check::safety::{
     ConfigurationRule, Detail, Linearizability, PROPERTIES, Property, Severity, SnapshotFault,
     Suspicion, Violation,
 };
+pub use client::workload::{ClientSettings, Spread};
 pub use client::{Answer, Client, ClientId, Invocation, Operation, ReadMode, Request, Response};
-pub use clock::Clock;
-pub use command::{Change, Command, Outcome};
-pub use coverage::{Coverage, Covered};
-pub use digest::Digest;
-pub use disk::{Disk, DiskState, PendingWrite};
-pub use event::{Denial, Effect, Event, EventKind, LossReason, Reply};
-pub use fault::{ClockFault, DiskFault, Fault, Keeps, Rhythm, Shape};
-pub use finding::Finding;
-pub use flight::{Address, Fate, Flight, MESSAGE_KINDS, MessageId, MessageKind, Packet};
-pub use history::{Explanation, History, Record, Told};
-pub use host::Host;
-pub use link::{Link, LinkChange, LinkSettings};
-pub use node::{FollowerProgress, SimNode, SnapshotProgress};
-pub use outline::{Brief, Marks, Outline, Turn, What};
-pub use proof::{Proof, Said};
-pub use protection::{PROTECTIONS, Protection, Seal};
-pub use pulse::{Commit, Pulse, Service, can_commit};
-pub use refusal::Refusal;
-pub use rule::{Rule, Rules};
-pub use run::{Mark, MarkKind, Run, RunAction, Walk};
-pub use scenario::Scenario;
-pub use settings::{
+pub use fault::{Calm, ClockFault, DiskFault, Fault, Keeps, Rhythm, Shape};
+pub use fuzz::swarm::Profile;
+pub use net::link::{Link, LinkChange, LinkSettings};
+pub use net::message::{Address, Fate, Flight, MESSAGE_KINDS, MessageId, MessageKind, Packet};
+pub use node::clock::Clock;
+pub use node::command::{Change, Command, Outcome};
+pub use node::disk::{Disk, DiskState, PendingWrite};
+pub use node::host::Host;
+pub use node::kv_store::Store;
+pub use node::raft::{FollowerProgress, SimNode, SnapshotProgress};
+pub use replay::commit_metrics::{Commit, Pulse, Service, can_commit};
+pub use replay::digest::Digest;
+pub use replay::event_index::{Brief, Marks, Outline, Turn, What};
+pub use replay::run::{Mark, MarkKind, Run, RunAction, Walk};
+pub use scenario::{Caption, Invitation, Scenario};
+pub use security::attack::{Attack, Lie, Passing, Trick};
+pub use security::equivocation::{Proof, Said};
+pub use security::protection::{PROTECTIONS, Protection, Seal};
+pub use world::abort::Finding;
+pub use world::action::{Action, Author, Hindrance, MemberChange, Selector, Skipped};
+pub use world::event::{Denial, Effect, Event, EventKind, LossReason, Reply};
+pub use world::refusal::Refusal;
+pub use world::rule::{Rule, Rules};
+pub use world::settings::{
     ClusterSettings, Distribution, InitialLog, LIMITS, Limit, MemberSettings, Options, Own, Pace,
     Setting, Span,
 };
-pub use spec::{Changed, Departure};
-pub use store::Store;
-pub use swarm::Profile;
-pub use workload::{ClientSettings, Spread};
-pub use world::{Calm, Caption, Coming, Invitation, Upcoming, World};
+pub use world::{Coming, Upcoming, World};
 
 pub use raftworks_core::{
     AppendRefusal, Backoff, Body, ChangeRefusal, CommitReason, CommitStatus, ConfigError,

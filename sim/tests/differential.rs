@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use naive::Naive;
-use raftworks_sim::swarm::{self, Profile};
+use raftworks_sim::fuzz::swarm::{self, Profile};
 use raftworks_sim::{Property, Rule, Scenario, Setting, World};
 
 /// Enough for elections, commits, snapshots and changes, and short logs.

@@ -8,7 +8,8 @@ mod files;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use raftworks_sim::{Event, EventKind, Run, Scenario, World, swarm};
+use raftworks_sim::fuzz::swarm;
+use raftworks_sim::{Event, EventKind, Run, Scenario, World};
 
 const GOLDEN: &str = include_str!("../../view/tests/digests.txt");
 

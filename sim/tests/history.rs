@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use raftworks_sim::history::{End, Investigation};
-use raftworks_sim::linearizability::{Search, Step, Verdict};
+use raftworks_sim::check::history::{End, Investigation};
+use raftworks_sim::check::linearizability::{Search, Step, Verdict};
 use raftworks_sim::{Detail, Invocation, Outcome, Property, Run, Scenario, Time, Told};
 
 /// Clients of every kind, and faults.
@@ -134,7 +134,8 @@ fn a_stale_read_would_be_found_if_it_promised_anything() {
     assert_eq!(*outcome, Outcome::Value { value });
     let mut calls = Investigation::new(history, "x").calls().to_vec();
     assert_eq!(calls.len(), 2);
-    let at = |moment: Option<raftworks_sim::history::Moment>| moment.map(|moment| moment.event);
+    let at =
+        |moment: Option<raftworks_sim::check::history::Moment>| moment.map(|moment| moment.event);
     let first = calls[0].step;
     let Step::Write(one) = first else {
         panic!("a write");

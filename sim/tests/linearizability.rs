@@ -1,7 +1,7 @@
 //! The search for an order of operations: against every order there is, on
 //! classical histories, in time, and step by step.
 
-use raftworks_sim::linearizability::{Call, Search, Step, Verdict};
+use raftworks_sim::check::linearizability::{Call, Search, Step, Verdict};
 
 /// Numbers that look random.
 struct Dice(u64);

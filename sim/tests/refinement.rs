@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use raftworks_sim::swarm::{self, Profile};
+use raftworks_sim::fuzz::swarm::{self, Profile};
 use raftworks_sim::{Rule, Scenario, Setting, World};
 
 /// Runs for a while, and says which steps were not allowed.

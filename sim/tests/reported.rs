@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::liveness::Recovery;
+use raftworks_sim::check::liveness::Recovery;
+use raftworks_sim::fuzz::fork_search::{Futures, Trouble};
+use raftworks_sim::fuzz::swarm;
 use raftworks_sim::scenario::{Judge, Verdict};
-use raftworks_sim::swarm::{self, Futures, Trouble};
 use raftworks_sim::{EventKind, Property, Run, Scenario, Time};
 
 /// Runs a text to its end: what became of its expectations, why actions were skipped, and the run.

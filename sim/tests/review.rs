@@ -3,11 +3,12 @@
 
 use std::sync::Arc;
 
+use raftworks_sim::fuzz::swarm;
 use raftworks_sim::trace::{
     Applied, CLAIMS, Claim, Judgement, LogPart, Missing, Observation, ObservedRole, Review,
     SnapshotEnd, Verdict, Voters, Watch,
 };
-use raftworks_sim::{Run, Scenario, swarm};
+use raftworks_sim::{Run, Scenario};
 
 fn of(server: &str) -> Observation {
     Observation {

@@ -8,8 +8,8 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use raftworks_sim::fuzz::swarm::{self, Profile};
 use raftworks_sim::scenario::{Judge, Verdict};
-use raftworks_sim::swarm::{self, Profile};
 use raftworks_sim::{Rule, Run, Scenario, World};
 
 /// What a run of a scenario came to.

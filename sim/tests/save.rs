@@ -3,8 +3,9 @@
 
 use std::sync::Arc;
 
+use raftworks_sim::replay::export;
 use raftworks_sim::scenario::parse_action;
-use raftworks_sim::{Run, Scenario, Time, save};
+use raftworks_sim::{Run, Scenario, Time};
 
 include!("saved/run.rs.txt");
 
@@ -49,7 +50,7 @@ fn digest_of(text: &str) -> String {
 #[test]
 fn a_saved_scenario_does_the_same() {
     let mut run = run();
-    let saved = save::as_scenario(&run);
+    let saved = export::as_scenario(&run);
     assert_eq!(saved.differs_at, None, "{}", saved.text);
     run.seek_time(Time(3_000_000));
     assert_eq!(
@@ -83,7 +84,7 @@ fn what_a_scenario_cannot_say_is_said() {
     run.seek(300);
     let now = run.world().now();
     run.act(now, parse_action("crash 2").expect("an action"));
-    let saved = save::as_scenario(&run);
+    let saved = export::as_scenario(&run);
     let event = saved.differs_at.expect("it is another run");
     assert!(event <= 300 && event > 280, "{event}");
     assert!(
@@ -97,10 +98,10 @@ fn what_a_scenario_cannot_say_is_said() {
 /// The very text of the test that is included above.
 #[test]
 fn a_saved_test_is_the_one_that_is_compiled_here() {
-    let text = save::as_test(&run(), "2 of a kind: cut & heal!");
+    let text = export::as_test(&run(), "2 of a kind: cut & heal!");
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/run.rs.txt");
     let text = format!(
-        "//! What `save::as_test` writes; `tests/save.rs` compares and includes it.\n\n{text}"
+        "//! What `export::as_test` writes; `tests/save.rs` compares and includes it.\n\n{text}"
     );
     let text = text.replacen("//!", "//", 1);
     if std::env::var_os("RAFTWORKS_BLESS").is_some() {
@@ -118,9 +119,9 @@ fn a_saved_test_is_the_one_that_is_compiled_here() {
 fn any_title_gives_a_valid_literal_and_test_name() {
     let text = "title \"ends \\\"# here\"\nservers 1\nuntil 1s\n";
     let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
-    let test = save::as_test(&Run::new(Arc::clone(&scenario), 1), "fn");
+    let test = export::as_test(&Run::new(Arc::clone(&scenario), 1), "fn");
     assert!(test.contains("fn run_fn()"), "{test}");
     let literal = format!("let text = {:?};", scenario.to_string());
     assert!(test.contains(&literal), "{test}");
-    assert!(save::as_test(&Run::new(scenario, 1), "\u{e4}\u{f6}").contains("fn run_saved()"));
+    assert!(export::as_test(&Run::new(scenario, 1), "\u{e4}\u{f6}").contains("fn run_saved()"));
 }

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::liveness::Demand;
+use raftworks_sim::check::liveness::Demand;
+use raftworks_sim::fuzz::shrink::{Shrinker, Target};
+use raftworks_sim::fuzz::swarm::{self, Profile};
 use raftworks_sim::scenario::{Judge, Order, When};
-use raftworks_sim::shrink::{Shrinker, Target};
-use raftworks_sim::swarm::{self, Profile};
 use raftworks_sim::{Action, Rule, Scenario, Time, World};
 
 /// Three of five disks are wiped, which no Raft survives, among much else.

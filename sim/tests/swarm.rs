@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::liveness::Verdict;
-use raftworks_sim::swarm::{self, Outcome};
+use raftworks_sim::check::liveness::Verdict;
+use raftworks_sim::fuzz::swarm::{self, Outcome};
 use raftworks_sim::{
     ClusterSettings, Coverage, Own, Profile, Property, Protection, Rule, Scenario, ServerId,
     Setting, Span,

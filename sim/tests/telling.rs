@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
+use raftworks_sim::replay::export;
 use raftworks_sim::scenario::{Topic, parse_action};
 use raftworks_sim::{
-    Action, Author, Caption, EventKind, MarkKind, Run, Scenario, Selector, ServerId, Time, save,
+    Action, Author, Caption, EventKind, MarkKind, Run, Scenario, Selector, ServerId, Time,
 };
 
 fn run_of(text: &str) -> Run {
@@ -133,7 +134,7 @@ fn what_the_reader_does_takes_the_place_of_the_line() {
         );
         again.seek(run.moment());
         assert_eq!(again.world().digest(), run.world().digest());
-        let saved = save::as_scenario(&run);
+        let saved = export::as_scenario(&run);
         assert_eq!(saved.differs_at, None, "{}", saved.text);
     }
 }
@@ -213,6 +214,6 @@ fn a_reader_can_take_over() {
     );
     again.seek(run.moment());
     assert_eq!(again.world().digest(), run.world().digest());
-    let saved = save::as_scenario(&run);
+    let saved = export::as_scenario(&run);
     assert_eq!(saved.differs_at, None, "{}", saved.text);
 }

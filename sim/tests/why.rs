@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::parse_action;
-use raftworks_sim::why::{
+use raftworks_sim::analysis::causes::{
     Fact, Need, Obstacle, Question, Step, about_client, about_cluster, about_server, ask,
 };
+use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
     ClientId, EventKind, Index, Marks, Note, Role, Run, Scenario, ServerId, Time, What,
 };

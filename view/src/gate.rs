@@ -1,7 +1,7 @@
 //! Before something is done to the cluster: would anybody be able to lead, and to write,
 //! afterwards, and is what was written safe? It is tried on a copy.
 
-use raftworks_sim::outlook::{Outlook, Standing};
+use raftworks_sim::check::availability::{Outlook, Standing};
 use raftworks_sim::{Action, Host, Index, Run, ServerId, Term, World};
 
 use crate::command::verb_of;

@@ -9,9 +9,10 @@
 
 use std::fmt;
 
-use raftworks_sim::shrink::{Shrinker, Target};
-use raftworks_sim::swarm::{Found, Futures, Trouble};
-use raftworks_sim::{Action, Property, Rule, Run, Setting, Time, save};
+use raftworks_sim::fuzz::fork_search::{Found, Futures, Trouble};
+use raftworks_sim::fuzz::shrink::{Shrinker, Target};
+use raftworks_sim::replay::export;
+use raftworks_sim::{Action, Property, Rule, Run, Setting, Time};
 
 use crate::broken::failure_without;
 use crate::{lines, link, speed};
@@ -144,7 +145,7 @@ impl Job {
             return None;
         }
         let run = found.replay(&self.run);
-        let mut scenario = save::with_actions(&run);
+        let mut scenario = export::with_actions(&run);
         scenario.until = found.violation.time;
         // What the scenario tells and expects is not what happens in it any more.
         scenario.expectations.clear();

@@ -2,7 +2,7 @@
 //! each operation from when it was asked to when it was answered, and a dot where it
 //! took effect.
 
-use raftworks_sim::history::{End, Record};
+use raftworks_sim::check::history::{End, Record};
 use raftworks_sim::{Index, Invocation, Outcome, Run, Told, World};
 
 use super::diagram::picture::{Around, Label, Paint, Picture, Style};

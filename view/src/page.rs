@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use raftworks_sim::ServerId;
-use raftworks_sim::why::Question;
+use raftworks_sim::analysis::causes::Question;
 
 use crate::Selection;
 use crate::elections::Experiment;

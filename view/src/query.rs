@@ -7,7 +7,7 @@
 
 mod read;
 
-use raftworks_sim::coverage::{all_decisions, decision_words};
+use raftworks_sim::check::coverage::{all_decisions, decision_words};
 use raftworks_sim::{Body, Brief, Event, EventKind, LossReason, Marks, Note, Packet, What};
 
 use crate::words::small;

@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use raftworks_sim::recovery_report::{Aftermath, Report};
+use raftworks_sim::analysis::impact::{Aftermath, Report};
 use raftworks_sim::{Action, EventKind, Run, RunAction};
 
 use crate::inspector::{About, Field};

@@ -8,7 +8,7 @@
 mod cluster;
 mod request;
 
-use raftworks_sim::outlook::Standing;
+use raftworks_sim::check::availability::Standing;
 use raftworks_sim::{
     Action, Leave, MemberChange, Members, Run, Selector, ServerId, Setting, World,
 };

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::liveness::{Bounds, Demand, Liveness, Missing};
+use raftworks_sim::check::liveness::{Bounds, Demand, Liveness, Missing};
 use raftworks_sim::{
     Action, Answer, Covered, EventKind, Explanation, Record, ServerId, Time, Told, World,
 };
@@ -89,7 +89,7 @@ fn key_order(world: &World, key: Arc<str>, one: &Explanation) -> KeyOrder {
 }
 
 fn told(record: &Record) -> Heard {
-    use raftworks_sim::history::End;
+    use raftworks_sim::check::history::End;
     let answer = match &record.end {
         End::Answered { outcome, .. } => Some(crate::words::outcome(outcome)),
         End::Failed { .. } => Some(crate::words::answer_name(&Answer::Failed)),

@@ -1,6 +1,8 @@
 //! Answers to “why”, each step a sentence with its moment.
 
-use raftworks_sim::why::{Fact, Question, about_client, about_cluster, about_server, ask};
+use raftworks_sim::analysis::causes::{
+    Fact, Question, about_client, about_cluster, about_server, ask,
+};
 use raftworks_sim::{ClientId, Run};
 
 use super::Selection;

@@ -8,7 +8,8 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use raftworks_sim::{Run, Scenario, swarm};
+use raftworks_sim::fuzz::swarm;
+use raftworks_sim::{Run, Scenario};
 use raftworks_view::{scenarios, worlds};
 
 #[cfg(target_arch = "wasm32")]

@@ -1,7 +1,7 @@
 //! `window.raftworks`: the JavaScript API, documented in `docs/javascript-api.md`.
 
 use js_sys::{Array, Error, Object, Reflect};
-use raftworks_sim::report::{ServerReport, ViolationReport};
+use raftworks_sim::analysis::report::{ServerReport, ViolationReport};
 use raftworks_sim::scenario::{ParseError, parse_action};
 use raftworks_sim::{Action, EventKind, Time};
 use serde::Serialize;

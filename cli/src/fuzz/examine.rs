@@ -4,10 +4,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
-use raftworks_sim::liveness::{self, Recovery};
+use raftworks_sim::check::liveness::{self, Recovery};
+use raftworks_sim::fuzz::shrink::Target;
+use raftworks_sim::fuzz::swarm::{self, Profile};
 use raftworks_sim::scenario::Judge;
-use raftworks_sim::shrink::Target;
-use raftworks_sim::swarm::{self, Profile};
 use raftworks_sim::{Coverage, Property, Protection, Rule, Scenario, Setting, World};
 use serde_json::{Value, json};
 

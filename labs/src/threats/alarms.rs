@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use raftworks_sim::fuzz::swarm;
 use raftworks_sim::{
     Action, Attack, Event, EventKind, Fault, Hindrance, LossReason, Profile, Protection, Scenario,
-    Skipped, World, swarm,
+    Skipped, World,
 };
 
 use super::{LONG_US, THREATS, is_followed, protect};

@@ -1,6 +1,6 @@
 //! An attack on a cluster that is already there: its servers and members, at this moment.
 
-use raftworks_sim::save::with_actions;
+use raftworks_sim::replay::export::with_actions;
 use raftworks_sim::scenario::{Happening, Order, Step, When};
 use raftworks_sim::{
     Action, Host, Protection, Run, Scenario, Selector, ServerId, Setting, Time, World,

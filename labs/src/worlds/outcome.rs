@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use raftworks_sim::history::Told;
+use raftworks_sim::check::history::Told;
 use raftworks_sim::{Digest, ServerId, Time, World};
 
 use super::app::{App, Data, Shown};

@@ -207,7 +207,7 @@ fn every_way_of_telling_each_other_ends_with_equal_replicas() {
         }
         assert!(all[1].1.traffic.bytes < all[0].1.traffic.bytes, "{name}");
     }
-    assert_eq!(APPS.map(|it| it.0), raftworks_sim::world::APPLICATIONS);
+    assert_eq!(APPS.map(|it| it.0), raftworks_sim::net::APPLICATIONS);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::expected::Expected;
+use super::expected_input::Expected;
 
 /// An error in scenario text.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -4,12 +4,12 @@
 //! trailing and repeated blank lines. Line order, comments and the spelling of times are preserved.
 
 use super::error::ParseError;
-use super::lex::Token;
-use super::parse::{line_of, lines};
+use super::keywords::{CLIENT_WORDS, LINK_WORDS};
+use super::lexer::Token;
 use super::print::Words;
-use super::words::{CLIENT_WORDS, LINK_WORDS};
+use super::syntax::{line_of, lines};
 use super::{Scenario, Step};
-use crate::action::Action;
+use crate::world::action::Action;
 
 /// Formats scenario text. Formatting is idempotent and does not change the scenario's meaning.
 ///

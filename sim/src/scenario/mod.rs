@@ -17,46 +17,48 @@
 //! assert_eq!((error.line, error.column), (1, 7));
 //! ```
 
-mod check;
-mod complete;
+mod completion;
 mod error;
-mod expected;
+mod expectation_checker;
+mod expectation_failure;
+mod expected_input;
 mod format;
-mod judge;
-mod lex;
-mod parse;
+mod keywords;
+mod lexer;
 mod print;
 mod print_attack;
 mod print_fault;
-mod script;
-mod seen;
+mod runner;
+mod scheduler;
+mod syntax;
 mod translation;
-mod words;
+mod validate;
 
 use std::sync::Arc;
 
 use raftworks_core::{Index, ServerId, Term, Time};
 
-use crate::action::{Action, Selector};
-use crate::check::{Property, Violation};
+use crate::check::safety::{Property, Violation};
 use crate::client::ClientId;
-use crate::event::Reply;
-use crate::link::LinkChange;
-use crate::settings::ClusterSettings;
+use crate::net::link::LinkChange;
+use crate::world::action::{Action, Selector};
+use crate::world::event::Reply;
+use crate::world::settings::ClusterSettings;
 
-pub use complete::{Completion, complete};
+pub use completion::{Completion, complete};
 pub use error::ParseError;
 #[cfg(feature = "json")]
 pub(crate) use error::nearest;
-pub use expected::{Expected, Limit, Thing};
+pub use expectation_checker::{Judge, Verdict};
+pub use expectation_failure::{Instead, Seen, Stage, State};
+pub use expected_input::{Expected, Limit, Thing};
 pub use format::format;
-pub use judge::{Judge, Verdict};
-pub use parse::{MAX_TEXT_BYTES, parse_action, parse_run_action, parse_time};
+pub(crate) use keywords::{VERBS as ACTION_VERBS, kind_word, verb_place};
 pub use print::{OrOff, Percent, Us};
-pub(crate) use script::Script;
-pub use seen::{Instead, Seen, Stage, State};
+pub use runner::{Caption, Invitation};
+pub(crate) use scheduler::Script;
+pub use syntax::{MAX_TEXT_BYTES, parse_action, parse_run_action, parse_time};
 pub use translation::Translation;
-pub(crate) use words::{VERBS as ACTION_VERBS, kind_word, verb_place};
 
 /// A parsed scenario: cluster settings, steps and expectations.
 #[derive(Clone, PartialEq, Eq, Debug)]

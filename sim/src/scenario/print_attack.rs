@@ -2,10 +2,10 @@
 
 use std::fmt::{self, Display, Formatter};
 
+use super::keywords::kind_word;
 use super::print::Value;
-use super::words::kind_word;
-use crate::attack::{Attack, Lie, Passing};
-use crate::protection::Protection;
+use crate::security::attack::{Attack, Lie, Passing};
+use crate::security::protection::Protection;
 
 impl Display for Attack {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {

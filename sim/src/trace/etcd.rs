@@ -11,12 +11,12 @@ use raftworks_core::{
 };
 
 use super::etcd_event::{ConfChange, EtcdEvent, EtcdMessage, EtcdState, changes_between, names_of};
-use super::watch::members_of;
-use crate::command::Command;
-use crate::event::{Effect, Event, EventKind};
-use crate::flight::{Address, Packet};
-use crate::host::Host;
+use super::observer::members_of;
+use crate::net::message::{Address, Packet};
+use crate::node::command::Command;
+use crate::node::host::Host;
 use crate::world::World;
+use crate::world::event::{Effect, Event, EventKind};
 
 /// Converts a run, event by event, into etcd/raft trace events.
 #[derive(Clone, Debug)]

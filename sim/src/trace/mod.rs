@@ -7,32 +7,32 @@
 //!
 //! This module does no I/O. JSON import and export need the `json` feature.
 
-mod claim;
+mod checker;
 mod etcd;
 mod etcd_event;
 mod evidence;
+mod invariant;
 #[cfg(feature = "json")]
 pub mod json;
-mod known;
 mod observation;
-mod review;
+mod observed_server;
+mod observer;
 mod shiviz;
-mod watch;
 
 use std::sync::Arc;
 
-pub use claim::{Breach, CLAIMS, Claim, Judgement, Untold, Verdict};
+pub use checker::Review;
 pub use etcd::EtcdTrace;
 pub use etcd_event::{Change, ConfChange, EtcdEvent, EtcdMessage, EtcdState, SingleChange};
 pub use evidence::{Evidence, Missing};
-pub use known::Known;
+pub use invariant::{Breach, CLAIMS, Claim, Judgement, Untold, Verdict};
 pub use observation::{Applied, LogPart, Name, Observation, ObservedRole, SnapshotEnd, Voters};
-pub use review::Review;
+pub use observed_server::Known;
+pub use observer::Watch;
 pub use shiviz::{SHIVIZ_HEADER, ShiViz};
-pub use watch::Watch;
 
-use crate::digest::Digest;
-use crate::run::Run;
+use crate::replay::digest::Digest;
+use crate::replay::run::Run;
 use crate::scenario::Scenario;
 
 /// A scenario that exercises many features. Its digest distinguishes simulator versions that would

@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
 
-use crate::event::{Event, EventKind};
-use crate::flight::{Address, MessageId};
+use crate::net::message::{Address, MessageId};
 use crate::world::World;
+use crate::world::event::{Event, EventKind};
 
 /// File header: the regular expression for a record, then an empty line, which means that the file
 /// contains a single execution.

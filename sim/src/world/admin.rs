@@ -6,15 +6,15 @@ use std::sync::Arc;
 use raftworks_core::{Change, Leave, ServerId, Term};
 
 use super::World;
-use crate::action::{MemberChange, Selector, Skipped};
-use crate::disk::{Disk, PendingWrite};
-use crate::host::{Host, members_of};
-use crate::node::{NodeInput, NodeReply};
-use crate::refusal::Refusal;
-use crate::settings::{MemberSettings, Setting};
+use crate::node::disk::{Disk, PendingWrite};
+use crate::node::host::{Host, members_of};
+use crate::node::raft::{NodeInput, NodeReply};
+use crate::world::action::{MemberChange, Selector, Skipped};
+use crate::world::refusal::Refusal;
+use crate::world::settings::{MemberSettings, Setting};
 
 impl World {
-    pub(super) fn transfer(&mut self, groups: &[Vec<ServerId>]) -> Result<(), Skipped> {
+    pub(crate) fn transfer(&mut self, groups: &[Vec<ServerId>]) -> Result<(), Skipped> {
         let [targets, asked] = groups else {
             return Err(Skipped::NothingToDo);
         };
@@ -31,7 +31,7 @@ impl World {
         self.run_operator_request(by, NodeInput::TransferLeadership(target))
     }
 
-    pub(super) fn change_members(
+    pub(crate) fn change_members(
         &mut self,
         change: &MemberChange,
         groups: &[Vec<ServerId>],
@@ -66,9 +66,9 @@ impl World {
         let server = &self.hosts[place].node;
         let leads = members.voters().contains(&id) && !members.witnesses().contains(&id);
         if !leads || !server.has_commands() || !server.config().campaigns {
-            return Err(Skipped::NotPossible(crate::action::Hindrance::MayNotLead(
-                id,
-            )));
+            return Err(Skipped::NotPossible(
+                crate::world::action::Hindrance::MayNotLead(id),
+            ));
         }
         let force = |disk: &Disk| disk.saved().force_members(&founders, members.clone());
         // Validate first, so that a refused request does not crash the server. The crash can only

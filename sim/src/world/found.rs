@@ -1,10 +1,10 @@
 //! Results of checking a run: property violations, coverage, linearizability and refinement.
 
 use super::World;
-use crate::check::{Linearizability, PROPERTIES, Property, Suspicion, Violation};
-use crate::coverage::Coverage;
-use crate::history::History;
-use crate::spec::{Departure, Spec};
+use crate::check::coverage::Coverage;
+use crate::check::history::History;
+use crate::check::refinement::{Departure, Spec};
+use crate::check::safety::{Linearizability, PROPERTIES, Property, Suspicion, Violation};
 
 impl World {
     /// Returns the property violations found so far.

@@ -3,10 +3,10 @@
 use raftworks_core::ServerId;
 
 use super::World;
-use crate::action::{Action, Hindrance, Skipped};
-use crate::attack::Attack;
 use crate::fault::Fault;
-use crate::host::Host;
+use crate::node::host::Host;
+use crate::security::attack::Attack;
+use crate::world::action::{Action, Hindrance, Skipped};
 
 impl World {
     /// Explains why an action had no effect. Returns [`SkipReason::NothingToDo`] if no precondition

@@ -4,9 +4,9 @@ use raftworks_core::{ServerId, Time, WriteId};
 
 use super::World;
 use crate::client::ClientId;
-use crate::flight::{Address, Fate, Flight, MessageId};
-use crate::host::Host;
-use crate::queue::key_of;
+use crate::net::message::{Address, Fate, Flight, MessageId};
+use crate::net::queue::key_of;
+use crate::node::host::Host;
 use crate::scenario::Step;
 
 /// The kind of a pending event.

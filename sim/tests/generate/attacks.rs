@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 use raftworks_core::Term;
-use raftworks_sim::attack::FORGED_KINDS;
+use raftworks_sim::security::attack::FORGED_KINDS;
 use raftworks_sim::{Attack, Lie, MessageKind, Passing};
 
 use super::{member_change, selector};

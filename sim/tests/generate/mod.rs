@@ -412,7 +412,7 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
                         ..LinkSettings::default()
                     },
                     disk,
-                    application: raftworks_sim::world::APPLICATIONS
+                    application: raftworks_sim::net::APPLICATIONS
                         .get(heartbeat_us as usize % 12)
                         .copied(),
                     clients,

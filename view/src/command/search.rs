@@ -1,7 +1,7 @@
 //! The search behind `/`: everything that can be done now, and what of it fits some words.
 
+use raftworks_sim::analysis::causes::Question;
 use raftworks_sim::scenario::parse_action;
-use raftworks_sim::why::Question;
 use raftworks_sim::{Action, Rule, Run, Setting, World};
 
 use super::{Command, Kind, Offer, always, verbs};

@@ -1,6 +1,6 @@
 //! What can be done to a server, its disk and its clock; and to those of all servers.
 
-use raftworks_sim::outlook::{Outlook, Service};
+use raftworks_sim::check::availability::{Outlook, Service};
 use raftworks_sim::scenario::{OrOff, Percent, Us};
 use raftworks_sim::{
     Action, ClockFault, DiskFault, DiskState, Fault, Host, Index, Keeps, MemberChange,

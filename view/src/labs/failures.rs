@@ -2,7 +2,7 @@
 
 use raftworks_labs::overlap::recounted;
 use raftworks_labs::quorum::TooMany;
-use raftworks_sim::outlook::Outlook;
+use raftworks_sim::check::availability::Outlook;
 use raftworks_sim::{Action, Configuration, Host, Selector, ServerId, World};
 
 use super::{Asked, Button, Facts, Known, LabView, Turned, risk};

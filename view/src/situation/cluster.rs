@@ -1,7 +1,7 @@
 //! The cluster as a sentence sees it: from the place of the server that counts most at
 //! this moment, and who is missing there.
 
-use raftworks_sim::outlook::{Obstacle, Outlook, Service, Standing};
+use raftworks_sim::check::availability::{Obstacle, Outlook, Service, Standing};
 use raftworks_sim::{Configuration, Host, Members, Quorums, Role, ServerId, World};
 
 use crate::words::situations::Trouble;

@@ -1,7 +1,7 @@
 //! What a client waits for, and why it has no answer.
 
-use raftworks_sim::outlook::Service;
-use raftworks_sim::why::{Whereabouts, whereabouts};
+use raftworks_sim::analysis::causes::{Whereabouts, whereabouts};
+use raftworks_sim::check::availability::Service;
 use raftworks_sim::{Action, Client, ClientId, Invocation, Operation, Selector, ServerId, Time};
 
 use super::Situation;

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use raftworks_labs::experiment::{Dial, MEASURES, Measure, Setting, Wrong, sweep};
+use raftworks_sim::replay::export;
 use raftworks_sim::scenario::{Order, Step};
-use raftworks_sim::{Action, Run, Scenario, save};
+use raftworks_sim::{Action, Run, Scenario};
 
 use crate::escape;
 use crate::words;
@@ -92,7 +93,7 @@ pub(super) enum Plan {
 
 /// What is asked of the run that the reader plays, with everything that they did in it.
 pub fn experiment(run: &Run, asked: &Asked) -> Experiment {
-    let (mut scenario, words) = (save::with_actions(run), words::measuring());
+    let (mut scenario, words) = (export::with_actions(run), words::measuring());
     // What must come out belongs to the reader's own run.
     scenario.expectations.clear();
     scenario.translations.clear();

@@ -1,7 +1,7 @@
 //! What was seen when a scenario did not come out as it expects, and when a healed
 //! cluster did not recover. A language says it itself: it is fetched with its other words.
 
-use raftworks_sim::liveness::Missing;
+use raftworks_sim::check::liveness::Missing;
 use raftworks_sim::scenario::Seen;
 
 use super::outcomes;

@@ -1,7 +1,7 @@
 //! Panels the state: events and their search, what comes next, operations, state,
 //! metrics.
 
-use raftworks_sim::history::{End, Record};
+use raftworks_sim::check::history::{End, Record};
 use raftworks_sim::{Address, Answer, Body, Change, Fate, Flight, Packet, ServerId};
 
 use super::text::Text;

@@ -1,6 +1,6 @@
 //! What is said of a whole run.
 
-use raftworks_sim::liveness::Demand;
+use raftworks_sim::check::liveness::Demand;
 use raftworks_sim::{Outcome, Told};
 
 use crate::verdicts::{Heard, KeyOrder, Linear, Recovery, RecoveryEnd};

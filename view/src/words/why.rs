@@ -1,7 +1,7 @@
 //! Questions that begin with why, and the facts of the answers.
 
 use raftworks_sim::ServerId;
-use raftworks_sim::why::{Fact, Need, Obstacle, Question};
+use raftworks_sim::analysis::causes::{Fact, Need, Obstacle, Question};
 
 use super::text::{Line, Sentence, Text};
 use super::{event_sentence, servers, time, why};

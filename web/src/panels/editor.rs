@@ -6,7 +6,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use raftworks_sim::Scenario;
-use raftworks_sim::save::{as_scenario, as_test};
+use raftworks_sim::replay::export::{as_scenario, as_test};
 use raftworks_sim::scenario::{MAX_TEXT_BYTES, ParseError, format};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};

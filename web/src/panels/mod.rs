@@ -31,7 +31,7 @@ mod write;
 
 use std::rc::Rc;
 
-use raftworks_sim::why::Question;
+use raftworks_sim::analysis::causes::Question;
 use raftworks_view::page::{Panel, Projection};
 use raftworks_view::tree::Tree;
 use raftworks_view::why::{AnswerView, answer};

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::why::Question;
+use raftworks_sim::analysis::causes::Question;
 use raftworks_view::Selection;
 use raftworks_view::inspector::About;
 use raftworks_view::page::{Change, Panel, TABS};

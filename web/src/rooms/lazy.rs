@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use raftworks_sim::why::Question;
+use raftworks_sim::analysis::causes::Question;
 use raftworks_sim::{Rule, Run, World};
 use raftworks_view::broken::{Broken, broken};
 use raftworks_view::command::{Command, File};

@@ -5,8 +5,8 @@ use std::fmt::{self, Display, Formatter};
 use raftworks_core::Backoff;
 
 use super::{Percent, Us};
-use crate::scenario::words::{LIMITS, word_for};
-use crate::settings::{Own, Setting, Span};
+use crate::scenario::keywords::{LIMITS, word_for};
+use crate::world::settings::{Own, Setting, Span};
 
 /// Formats the option and its value, such as `pre-vote on`.
 impl Display for Setting {

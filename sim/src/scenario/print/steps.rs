@@ -5,11 +5,11 @@ use std::fmt::{self, Display, Formatter};
 use raftworks_core::Index;
 
 use super::{Us, Value, Words};
-use crate::action::Selector;
-use crate::scenario::words::{COUNTS, HAPPENINGS, REPLIES, TOPICS, word_for};
+use crate::scenario::keywords::{COUNTS, HAPPENINGS, REPLIES, TOPICS, word_for};
 use crate::scenario::{
     Condition, Expectation, Happening, Order, Question, Step, Timing, Topic, Trigger, When, Where,
 };
+use crate::world::action::Selector;
 
 impl Display for Trigger {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {

@@ -3,8 +3,8 @@
 use std::fmt;
 
 use super::lines::MAX_LINES;
-use super::own::VERSION;
 use super::replay::MAX_ACTIONS;
+use super::writer::VERSION;
 use crate::scenario::ParseError;
 
 /// An error in a trace, with its line number.

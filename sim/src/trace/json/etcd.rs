@@ -7,7 +7,7 @@ use raftworks_core::Time;
 use serde_json::{Value, json};
 
 use super::error::Problem;
-use super::observed::{members, members_to_json, name, number};
+use super::observation::{members, members_to_json, name, number};
 use crate::trace::{EtcdEvent, Name, Observation, ObservedRole, Voters};
 
 /// Returns the JSON line for `event`.

@@ -1,6 +1,6 @@
 //! Serializes a simulator event as one JSON line. The field names are documented in `docs/json.md`.
 
-use crate::coverage::decision_words;
+use crate::check::coverage::decision_words;
 use crate::{Address, Author, Effect, Event, EventKind, LossReason, MessageId};
 use serde_json::{Map, Value, json};
 

@@ -21,10 +21,10 @@ use serde_json::Value;
 
 use super::error::{Problem, TraceError};
 use super::lines::decode;
-use super::names::{Unknown, UnknownName};
 use super::replay::{Replay, Replaying};
-use super::{etcd, observed};
-use crate::run::Run;
+use super::unknown_fields::{Unknown, UnknownName};
+use super::{etcd, observation};
+use crate::replay::run::Run;
 use crate::trace::{Judgement, Name, Observation, Review, Verdict};
 
 /// The format of a trace.
@@ -226,7 +226,7 @@ impl Import {
                 all.extend(seen.map(|seen| (seen, etcd::words(value))));
             }
             _ => {
-                all.push((observed::from_json(value)?, None));
+                all.push((observation::from_json(value)?, None));
                 self.unknown.look_at(self.line, value);
             }
         }
@@ -275,5 +275,5 @@ fn in_order_of_time(mut all: Vec<(u64, Observation)>) -> Vec<(u64, Observation)>
 /// Parses the `observed` array of a line in a Raftworks trace.
 fn own_observations(line: &Value) -> impl Iterator<Item = Result<Observation, Problem>> {
     let all = line.get("observed").and_then(Value::as_array);
-    all.into_iter().flatten().map(observed::from_json)
+    all.into_iter().flatten().map(observation::from_json)
 }

@@ -8,8 +8,8 @@ use raftworks_core::Time;
 use serde_json::Value;
 
 use super::error::Problem;
-use super::own::{Telling, VERSION};
-use crate::run::{Run, RunAction};
+use super::writer::{Telling, VERSION};
+use crate::replay::run::{Run, RunAction};
 use crate::scenario::{Scenario, parse_run_action};
 use crate::trace::engine;
 

@@ -19,7 +19,7 @@ mod steady;
 use std::process::ExitCode;
 
 use raftworks_sim::Rule;
-use raftworks_sim::swarm::{self, Profile};
+use raftworks_sim::fuzz::swarm::{self, Profile};
 
 use ours::Seeds;
 use score::{Row, Score, Summary};

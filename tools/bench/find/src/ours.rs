@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use raftworks_sim::shrink::Target;
-use raftworks_sim::swarm;
+use raftworks_sim::fuzz::shrink::Target;
+use raftworks_sim::fuzz::swarm;
 use raftworks_sim::{Rule, Scenario};
 
 use crate::search::{Budget, Look, Search, Stopwatch};

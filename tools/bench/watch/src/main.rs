@@ -7,8 +7,8 @@ use std::process::ExitCode;
 
 use cpu_time::ProcessTime;
 use raftworks_sim::Profile;
-use raftworks_sim::shrink::Target;
-use raftworks_sim::swarm;
+use raftworks_sim::fuzz::shrink::Target;
+use raftworks_sim::fuzz::swarm;
 
 fn main() -> ExitCode {
     let words: Vec<String> = std::env::args().skip(1).collect();

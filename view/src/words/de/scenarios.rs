@@ -1,6 +1,6 @@
 //! German: texts of the scenario language, what came out of them, and traces.
 
-use raftworks_sim::liveness::Missing;
+use raftworks_sim::check::liveness::Missing;
 use raftworks_sim::scenario::{Expected, Instead, Limit, ParseError, Seen, Stage, State, Thing};
 use raftworks_sim::{ServerId, Span};
 

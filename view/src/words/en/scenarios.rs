@@ -1,6 +1,6 @@
 //! English: texts of the scenario language, what came out of them, and traces.
 
-use raftworks_sim::liveness::Missing;
+use raftworks_sim::check::liveness::Missing;
 use raftworks_sim::scenario::{ParseError, Seen};
 use raftworks_sim::trace::Evidence;
 

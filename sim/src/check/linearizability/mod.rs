@@ -1,0 +1,116 @@
+//! Linearizability checker for a single register with read, write and compare-and-set.
+//!
+//! This is Wing and Gong's backtracking search with Lowe's memoization. It tries operations in
+//! order of invocation, linearizes one that is valid for the register's current value, and
+//! backtracks when it reaches the response of an operation that it has not linearized yet. Each
+//! combination of linearized operations and register value is explored only once. Every operation
+//! accesses a single key, so keys can be checked independently.
+//!
+//! The search takes a step budget. It can be resumed, and reports an unknown result until it has a
+//! verdict.
+//!
+//! ```
+//! use raftworks_sim::check::linearizability::{Call, Search, Step, Verdict};
+//!
+//! // The read begins after the write has completed, but finds the register unset.
+//! let history = [
+//!     Call { invoked: 0, returned: Some(1), step: Step::Write(7) },
+//!     Call { invoked: 2, returned: Some(3), step: Step::Read(0) },
+//! ];
+//! let verdict = Search::new(&history).finish(1_000);
+//! assert!(matches!(verdict, Verdict::NotLinearizable { .. }));
+//! ```
+
+mod search;
+mod values;
+mod visited;
+
+pub use search::Search;
+
+/// A register value, interned as an integer. Zero means that the register is unset.
+pub type Value = u32;
+
+/// An operation on a register, together with the result that its client observed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Step {
+    /// A write of this value. A write without a response may or may not have taken effect.
+    Write(Value),
+    /// A read that returned this value.
+    Read(Value),
+    /// A successful compare-and-set from the first value to the second.
+    Swapped(Value, Value),
+    /// A failed compare-and-set that expected the first value and found the second.
+    Kept(Value, Value),
+    /// A compare-and-set from the first value to the second, with no response.
+    MaybeSwapped(Value, Value),
+}
+
+impl Step {
+    /// Returns the register's value after the operation, or `None` if the observed result is
+    /// impossible when the register holds `value`.
+    pub fn apply(self, value: Value) -> Option<Value> {
+        match self {
+            Step::Write(new) => Some(new),
+            Step::Read(found) => (found == value).then_some(value),
+            Step::Swapped(expected, new) => (expected == value).then_some(new),
+            Step::Kept(expected, found) => (found == value && expected != value).then_some(value),
+            Step::MaybeSwapped(expected, new) => Some(if expected == value { new } else { value }),
+        }
+    }
+}
+
+/// One operation in a register's history, with its real-time interval.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Call {
+    /// Logical time of the invocation.
+    pub invoked: u64,
+    /// Logical time of the response, or `None` if there was none. A response precedes any
+    /// invocation with the same time.
+    pub returned: Option<u64>,
+    /// The operation and its observed result.
+    pub step: Step,
+}
+
+/// Result of a search. Operations are identified by their indexes in the searched slice.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Verdict {
+    /// The history is linearizable.
+    Linearizable {
+        /// A valid linearization.
+        order: Vec<usize>,
+    },
+    /// The history is not linearizable.
+    NotLinearizable {
+        /// Longest valid partial linearization found.
+        order: Vec<usize>,
+        /// Operation that must be linearized next, but cannot be.
+        stuck: usize,
+        /// Value of the register after `order`.
+        value: Value,
+    },
+    /// The search has not reached a verdict.
+    Unknown {
+        /// Longest valid partial linearization found so far.
+        order: Vec<usize>,
+    },
+}
+
+impl Verdict {
+    /// Returns a stable, machine-readable name.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Verdict::Linearizable { .. } => "linearizable",
+            Verdict::NotLinearizable { .. } => "not-linearizable",
+            Verdict::Unknown { .. } => "unknown",
+        }
+    }
+
+    /// Returns the longest valid linearization found, which may be partial.
+    pub fn order(&self) -> &[usize] {
+        match self {
+            Verdict::Linearizable { order }
+            | Verdict::NotLinearizable { order, .. }
+            | Verdict::Unknown { order } => order,
+        }
+    }
+}

@@ -1,0 +1,267 @@
+//! Guards of the specification: the conditions under which each part of a server's state may
+//! change.
+
+use raftworks_core::{Body, Configuration, Entry, Index, Members, Message, Role, ServerId, Term};
+
+use super::{Changed, Node};
+use crate::net::message::Packet;
+use crate::node::command::Command;
+use crate::node::host::Host;
+use crate::world::event::{Event, EventKind};
+
+fn message_of(event: &Event) -> Option<&Message<Command>> {
+    match &event.kind {
+        EventKind::Delivered {
+            packet: Some(Packet::Raft(message)),
+            ..
+        } => Some(message),
+        _ => None,
+    }
+}
+
+/// Returns the votes that the server has received in its current term, including any in this event.
+pub(super) fn votes(old: &Node, new: &Node, event: &Event) -> Vec<ServerId> {
+    let mut votes = if new.term() == old.term() && new.incarnation == old.incarnation {
+        old.votes.clone()
+    } else {
+        Vec::new()
+    };
+    if let Some(message) = message_of(event)
+        && matches!(message.body, Body::RequestVoteReply { granted: true })
+        && message.term == new.term()
+    {
+        votes.push(message.from);
+    }
+    votes
+}
+
+/// Returns the first state change that the event does not justify, if any.
+pub(super) fn judge(old: &Node, new: &Node, host: &Host, event: &Event) -> Option<Changed> {
+    if (old.up, old.incarnation) != (new.up, new.incarnation) || !new.up {
+        return (!restarted(new, host)).then_some(Changed::Restart);
+    }
+    let message = message_of(event);
+    // `UpdateTerm`, unless the server ignored the message because it has a live leader.
+    let raised = message.map(|message| message.term);
+    let raised = raised.filter(|&term| term > old.term() && new.term() >= term);
+    let term = raised.unwrap_or(old.term());
+    let timed_out = new.term() == Term(term.0 + 1);
+    let guards = [
+        (
+            Changed::Term,
+            new.term() == term || (timed_out && may_time_out(old, new, host, event)),
+        ),
+        (Changed::Vote, vote(old, new, timed_out, message)),
+        (Changed::Role, role(old, new, timed_out, host, event)),
+        (Changed::Log, log(old, new, message)),
+        (Changed::Commit, commit(old, new, host, message)),
+        (
+            Changed::Applied,
+            old.applied <= new.applied && new.applied <= new.commit,
+        ),
+    ];
+    let broken = guards.into_iter().find(|(_, holds)| !holds);
+    broken.map(|(changed, _)| changed)
+}
+
+/// `Restart`: only persisted state survives.
+fn restarted(new: &Node, host: &Host) -> bool {
+    let disk = host.disk();
+    let covered = disk.snapshot().map_or(Index::ZERO, |s| s.last.index);
+    new.hard_state == disk.hard_state()
+        && new.role == Role::Follower
+        && new.commit == covered
+        && new.applied <= covered
+        && new.log.len() as u64 >= covered.0
+}
+
+/// Returns whether a timer fired, or an action may have forced a timeout.
+fn its_time_ran_out(event: &Event) -> bool {
+    match &event.kind {
+        EventKind::DeadlinePassed { .. } => true,
+        EventKind::Acted { skipped, .. } => skipped.is_none(),
+        _ => false,
+    }
+}
+
+/// `Timeout`: a non-leader starts an election and votes for itself, triggered by a timer,
+/// `TimeoutNow` or a pre-vote.
+fn may_time_out(old: &Node, new: &Node, host: &Host, event: &Event) -> bool {
+    let was_told = message_of(event).is_some_and(|message| {
+        matches!(
+            message.body,
+            Body::TimeoutNow | Body::RequestPreVoteReply { granted: true, .. }
+        )
+    });
+    let reason = was_told || its_time_ran_out(event);
+    let leads_on = old.role == Role::Leader && new.term() == Term(old.term().0 + 1);
+    reason
+        && !leads_on
+        && new.hard_state.voted_for == Some(host.id())
+        && matches!(new.role, Role::Candidate | Role::Leader)
+}
+
+/// `HandleRequestVoteRequest`: a server votes once per term, for a requesting candidate whose log
+/// is at least as up to date.
+fn vote(old: &Node, new: &Node, timed_out: bool, message: Option<&Message<Command>>) -> bool {
+    let before = old
+        .hard_state
+        .voted_for
+        .filter(|_| old.term() == new.term());
+    if timed_out || new.hard_state.voted_for == before {
+        return true;
+    }
+    let Some(message) = message else { return false };
+    let Body::RequestVote { last, .. } = &message.body else {
+        return false;
+    };
+    let own = (
+        old.log.last().copied().unwrap_or_default(),
+        old.log.len() as u64,
+    );
+    before.is_none()
+        && message.term == new.term()
+        && new.hard_state.voted_for == Some(message.from)
+        && (last.term, last.index.0) >= own
+}
+
+fn role(old: &Node, new: &Node, timed_out: bool, host: &Host, event: &Event) -> bool {
+    let same_term = old.term() == new.term();
+    if same_term && old.role == new.role {
+        return true;
+    }
+    let message = message_of(event).map(|message| (message.term, &message.body));
+    let from_leader = message.is_some_and(|(term, body)| {
+        let leads = matches!(
+            body,
+            Body::AppendEntries { .. } | Body::InstallSnapshot { .. }
+        );
+        leads && term == new.term()
+    });
+    match new.role {
+        Role::Leader => become_leader(old, new, timed_out, host),
+        Role::Candidate => timed_out,
+        Role::PreCandidate => same_term && its_time_ran_out(event),
+        Role::Follower if !same_term || from_leader => true,
+        // A leader may step down when it has lost its quorum or is no longer a voter.
+        Role::Follower if old.role == Role::Leader => {
+            let deadline = matches!(event.kind, EventKind::DeadlinePassed { .. });
+            deadline || !host.node().configuration().is_voter(host.id())
+        }
+        Role::Follower => false,
+    }
+}
+
+/// `BecomeLeader`: a candidate has votes from a quorum. Its own vote counts only once persisted.
+fn become_leader(old: &Node, new: &Node, timed_out: bool, host: &Host) -> bool {
+    let me = host.id();
+    let own = host.disk().hard_state() == new.hard_state;
+    let has = |id: ServerId| (id == me && own) || new.votes.contains(&id);
+    let candidate = old.role == Role::Candidate && old.term() == new.term();
+    (candidate || timed_out) && decides(host.node().configuration(), &has, true)
+}
+
+fn decides(configuration: &Configuration, has: &impl Fn(ServerId) -> bool, election: bool) -> bool {
+    let quorum = |members: &Members| {
+        let count = members.voters().iter().filter(|&&id| has(id)).count();
+        let quorums = members.quorums();
+        let needed = if election {
+            quorums.election
+        } else {
+            quorums.commit
+        };
+        count >= needed
+    };
+    let sets = configuration.members().into_iter();
+    let mut sets = sets.chain(configuration.outgoing());
+    configuration.members().is_some() && sets.all(quorum)
+}
+
+/// Returns whether `ClientRequest`, `HandleAppendEntriesRequest` or a snapshot justifies the new
+/// log.
+fn log(old: &Node, new: &Node, message: Option<&Message<Command>>) -> bool {
+    let current = message.filter(|message| message.term == new.term());
+    match current.map(|message| &message.body) {
+        Some(Body::AppendEntries {
+            previous, entries, ..
+        }) => {
+            let covered = previous.index < old.base;
+            let before = covered || old.at(previous.index) == Some(previous.term);
+            new.log
+                == if before {
+                    stored(old, entries)
+                } else {
+                    old.log.clone()
+                }
+        }
+        Some(Body::InstallSnapshot { snapshot, .. }) if new.log != old.log => {
+            let last = snapshot.last;
+            let replaced = new.log.len() as u64 == last.index.0;
+            replaced && new.at(last.index) == Some(last.term)
+        }
+        _ if new.role == Role::Leader => {
+            let grown = new.log.get(old.log.len()..);
+            grown.is_some_and(|own| own.iter().all(|&term| term == new.term()))
+                && new.log.starts_with(&old.log)
+        }
+        // A leader may append entries and step down in the same event.
+        _ if old.role == Role::Leader && old.term() == new.term() => new.log.starts_with(&old.log),
+        _ => new.log == old.log,
+    }
+}
+
+/// Returns the log after appending `entries` as in Figure 2: matching entries stay, and the log is
+/// replaced from the first conflict onwards.
+fn stored(old: &Node, entries: &[Entry<Command>]) -> Vec<Term> {
+    let mut stored = old.log.clone();
+    for entry in entries.iter().filter(|entry| entry.index > old.base) {
+        let place = entry.index.0 as usize - 1;
+        if stored.get(place) != Some(&entry.term) {
+            stored.truncate(place);
+            stored.push(entry.term);
+        }
+    }
+    stored
+}
+
+/// Returns whether `AdvanceCommitIndex`, a message from the leader or a snapshot justifies the new
+/// commit index.
+fn commit(old: &Node, new: &Node, host: &Host, message: Option<&Message<Command>>) -> bool {
+    if new.commit == old.commit {
+        return true;
+    }
+    let grows = new.commit > old.commit && new.commit.0 <= new.log.len() as u64;
+    let current = message.filter(|message| message.term == new.term());
+    let reason = match current.map(|message| &message.body) {
+        Some(Body::AppendEntries {
+            previous,
+            entries,
+            commit,
+            ..
+        }) => {
+            let verified = Index(previous.index.0 + entries.len() as u64);
+            new.commit == verified.min(*commit)
+        }
+        Some(Body::InstallSnapshot { snapshot, .. }) => new.commit == snapshot.last.index,
+        _ => new.role != Role::Leader && old.role == Role::Leader || counted(new, host),
+    };
+    grows && reason
+}
+
+/// Returns whether the leader's new commit index is an entry of its own term that a quorum has
+/// stored (§5.4.2).
+fn counted(new: &Node, host: &Host) -> bool {
+    let server = host.node();
+    let has = |id: ServerId| {
+        let follower = server.follower(id);
+        let own = id == host.id() && server.stable_index() >= new.commit;
+        own || follower.is_some_and(|follower| follower.match_index >= new.commit)
+    };
+    let configuration = server.configuration();
+    // The commit may have used a joint configuration that the leader left in this same event.
+    let joint = configuration
+        .members()
+        .is_some_and(|_| server.configuration_index() > new.commit && !configuration.is_joint());
+    let own_term = new.at(new.commit) == Some(new.term());
+    own_term && new.role == Role::Leader && (joint || decides(configuration, &has, false))
+}

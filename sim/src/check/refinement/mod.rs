@@ -1,0 +1,206 @@
+//! Refinement check against a small executable specification of Raft.
+//!
+//! The specification expresses Raft's actions as guards over a server's observable state, in the
+//! style of Ongaro's TLA+ specification. It knows nothing about the implementation. One event may
+//! combine several actions, such as adopting a higher term and then granting a vote, and the event
+//! must justify each part of the state change.
+//!
+//! The check examines entire logs, so it is off unless enabled with [`World::set_refinement`].
+
+mod guards;
+
+use std::fmt;
+
+use raftworks_core::{HardState, Index, Role, ServerId, Term};
+
+use crate::net::message::{Address, Packet};
+use crate::node::host::Host;
+use crate::world::World;
+use crate::world::event::EventKind;
+
+/// Maximum number of violations to retain.
+const MAX_DEPARTURES: usize = 10;
+
+/// A state change that the specification does not allow.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Departure {
+    /// Index of the event that caused the change.
+    pub event: u64,
+    /// Server whose state changed.
+    pub server: ServerId,
+    /// Part of the state that changed without justification.
+    pub what: Changed,
+}
+
+/// A change to a server's state that no action of the specification justifies.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Changed {
+    /// The state changed in an event that does not involve the server.
+    Anything,
+    /// The state after a restart does not match the disk.
+    Restart,
+    /// The term changed without a message from a higher term (`UpdateTerm`) or a timeout
+    /// (`Timeout`).
+    Term,
+    /// The vote changed without a request from an eligible candidate (`HandleRequestVoteRequest`).
+    Vote,
+    /// The role changed without `Timeout`, `BecomeLeader`, `UpdateTerm` or a message from the
+    /// current leader.
+    Role,
+    /// The log changed without `ClientRequest`, `HandleAppendEntriesRequest` or a snapshot.
+    Log,
+    /// The commit index changed without `AdvanceCommitIndex`, a message from the leader or a
+    /// snapshot.
+    Commit,
+    /// The last applied index decreased or exceeds the commit index.
+    Applied,
+}
+
+impl fmt::Display for Changed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Changed::Anything => "changed in an event that is not about it",
+            Changed::Restart => "did not start from what its disk holds",
+            Changed::Term => "changed its term without a reason",
+            Changed::Vote => "gave its vote without a reason",
+            Changed::Role => "changed its role without a reason",
+            Changed::Log => "changed its log without a reason",
+            Changed::Commit => "moved its commitIndex without a reason",
+            Changed::Applied => "applied what is not committed",
+        })
+    }
+}
+
+impl fmt::Display for Departure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Departure {
+            event,
+            server,
+            what,
+        } = self;
+        write!(f, "event {event}: server {server} {what}")
+    }
+}
+
+/// Abstract state of one server.
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct Node {
+    up: bool,
+    incarnation: u32,
+    hard_state: HardState,
+    role: Role,
+    /// Term of each log entry, starting at index 1.
+    log: Vec<Term>,
+    /// Last index covered by a snapshot. Entries up to here are committed and in every leader's
+    /// log.
+    base: Index,
+    commit: Index,
+    applied: Index,
+    /// Servers whose votes it has received in its current term.
+    votes: Vec<ServerId>,
+}
+
+impl Node {
+    /// Captures the current state of `host`. `before` supplies the terms of compacted entries.
+    fn of(host: &Host, before: &[Term]) -> Node {
+        let server = host.node();
+        let log = server.log();
+        let base = log.base();
+        let mut terms = before.to_vec();
+        terms.resize(base.index.0 as usize, Term(0));
+        if let Some(last) = terms.last_mut() {
+            *last = base.term;
+        }
+        let entries = log.range(base.index.next(), log.last().index);
+        terms.extend(entries.map(|entry| entry.term));
+        Node {
+            up: host.is_up(),
+            incarnation: host.incarnation(),
+            hard_state: HardState {
+                term: server.term(),
+                voted_for: server.voted_for(),
+            },
+            role: server.role(),
+            log: terms,
+            base: base.index,
+            commit: server.commit_index(),
+            applied: server.last_applied(),
+            votes: Vec::new(),
+        }
+    }
+
+    fn term(&self) -> Term {
+        self.hard_state.term
+    }
+
+    fn at(&self, index: Index) -> Option<Term> {
+        match index {
+            Index::ZERO => Some(Term(0)),
+            _ => self.log.get(index.0 as usize - 1).copied(),
+        }
+    }
+}
+
+/// Checks each event of a run against the specification.
+#[derive(Clone, Debug)]
+pub(crate) struct Spec {
+    nodes: Vec<Node>,
+    departures: Vec<Departure>,
+}
+
+impl Spec {
+    pub(crate) fn new(hosts: &[Host]) -> Spec {
+        Spec {
+            nodes: hosts.iter().map(|host| Node::of(host, &[])).collect(),
+            departures: Vec::new(),
+        }
+    }
+
+    pub(crate) fn departures(&self) -> &[Departure] {
+        &self.departures
+    }
+
+    /// Checks the state changes made by the latest event.
+    pub(crate) fn observe(&mut self, world: &World) {
+        let Some(event) = world.last_event() else {
+            return;
+        };
+        for (place, host) in world.hosts().iter().enumerate() {
+            let old = &self.nodes[place];
+            let mut new = Node::of(host, &old.log);
+            let changed = if concerns(&event.kind, host.id()) {
+                new.votes = guards::votes(old, &new, event);
+                guards::judge(old, &new, host, event)
+            } else {
+                new.votes.clone_from(&old.votes);
+                (*old != new).then_some(Changed::Anything)
+            };
+            if let Some(what) = changed
+                && self.departures.len() < MAX_DEPARTURES
+            {
+                self.departures.push(Departure {
+                    event: event.number,
+                    server: host.id(),
+                    what,
+                });
+            }
+            self.nodes[place] = new;
+        }
+    }
+}
+
+/// Returns whether an event of this kind may change the state of `server`.
+fn concerns(kind: &EventKind, server: ServerId) -> bool {
+    match kind {
+        EventKind::Delivered { message, packet } => {
+            let serves = !matches!(packet, Some(Packet::Response(_)));
+            serves && message.to == Address::Server(server)
+        }
+        EventKind::DeadlinePassed { server: other }
+        | EventKind::Written { server: other, .. }
+        | EventKind::Applied { server: other }
+        | EventKind::WriteFailed { server: other, .. } => *other == server,
+        EventKind::Lost { .. } | EventKind::ClientActed { .. } | EventKind::Narrated => false,
+        EventKind::Acted { .. } => true,
+    }
+}

@@ -1,0 +1,195 @@
+//! Quorum arithmetic on bit sets, implemented independently of the Raft library.
+
+use std::sync::Arc;
+
+use raftworks_core::{Configuration, Index, Members, ServerId};
+
+use crate::replay::event_hash::configuration_hash;
+
+/// Set of servers, with one bit per server.
+pub(super) type Servers = u128;
+
+/// Returns the set that contains only `server`, or the empty set if the id is outside `1..=128`.
+pub(super) fn bit(server: ServerId) -> Servers {
+    let place = server.0.wrapping_sub(1);
+    u32::try_from(place)
+        .ok()
+        .and_then(|place| 1_u128.checked_shl(place))
+        .unwrap_or(0)
+}
+
+/// A set of voters with its election and commit quorum sizes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Voters {
+    bits: Servers,
+    count: u32,
+    election: u32,
+    commit: u32,
+}
+
+impl Voters {
+    fn of(members: &Members) -> Voters {
+        let voters = members.voters();
+        let count = voters.len() as u32;
+        let majority = count / 2 + 1;
+        let quorums = members.quorums();
+        let (election, commit) = (quorums.election as u32, quorums.commit as u32);
+        // Accept custom quorum sizes only if they are safe: every election quorum must intersect
+        // every other election quorum and every commit quorum.
+        let possible = 2 * election > count && election + commit > count;
+        let (election, commit) = if possible {
+            (election, commit)
+        } else {
+            (majority, majority)
+        };
+        Voters {
+            bits: voters.iter().fold(0, |bits, &id| bits | bit(id)),
+            count,
+            election,
+            commit,
+        }
+    }
+
+    /// Returns the number of voters that are in exactly one of the two sets.
+    fn differences(self, other: Voters) -> u32 {
+        (self.bits ^ other.bits).count_ones()
+    }
+
+    /// Returns whether the two sets have disjoint quorums where safety requires an overlap: between
+    /// two election quorums, or between an election and a commit quorum.
+    fn can_be_disjoint(self, other: Voters) -> bool {
+        let common = (self.bits & other.bits).count_ones();
+        let pairs = [
+            (self.election, other.election),
+            (self.election, other.commit),
+            (self.commit, other.election),
+        ];
+        pairs.iter().any(|&(first, second)| {
+            let from_common = first.saturating_sub(self.count - common)
+                + second.saturating_sub(other.count - common);
+            from_common <= common
+        })
+    }
+}
+
+/// The quorums of a configuration.
+///
+/// It has one voter set, two during joint consensus, or none for a server that has not joined a
+/// cluster yet.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Deciding {
+    /// Index of the configuration entry, or 0 for the initial configuration.
+    pub(super) index: Index,
+    /// Hash of the entire configuration.
+    pub(super) hash: u64,
+    members: Option<Voters>,
+    outgoing: Option<Voters>,
+}
+
+impl Deciding {
+    pub(super) fn of(index: Index, configuration: &Configuration) -> Deciding {
+        Deciding {
+            index,
+            hash: configuration_hash(configuration),
+            members: configuration.members().map(Voters::of),
+            outgoing: configuration.outgoing().map(Voters::of),
+        }
+    }
+
+    pub(super) fn is_joint(&self) -> bool {
+        self.outgoing.is_some()
+    }
+
+    fn sets(&self) -> impl Iterator<Item = Voters> {
+        self.members.into_iter().chain(self.outgoing)
+    }
+
+    /// Returns whether `servers` contains an election quorum.
+    pub(super) fn elects(&self, servers: Servers) -> bool {
+        let enough = |set: Voters| (set.bits & servers).count_ones() >= set.election;
+        self.members.is_some() && self.sets().all(enough)
+    }
+
+    /// Returns whether `servers` contains a commit quorum.
+    pub(super) fn commits(&self, servers: Servers) -> bool {
+        let enough = |set: Voters| (set.bits & servers).count_ones() >= set.commit;
+        self.members.is_some() && self.sets().all(enough)
+    }
+
+    /// Returns whether this configuration may directly follow `before` (dissertation 4.1, 4.3).
+    pub(super) fn may_follow(&self, before: &Deciding) -> bool {
+        match (before.outgoing, self.outgoing) {
+            // Single-server change.
+            (None, None) => match (before.members, self.members) {
+                (Some(old), Some(new)) => old.differences(new) <= 1,
+                _ => false,
+            },
+            // Entering joint consensus: the outgoing half must be the old configuration.
+            (None, Some(outgoing)) => before.members == Some(outgoing),
+            // Leaving joint consensus: the result must be the incoming half.
+            (Some(_), None) => before.members == self.members,
+            (Some(_), Some(_)) => false,
+        }
+    }
+
+    /// Returns whether the two configurations can have disjoint quorums. This is the case unless
+    /// some pair of their voter sets always overlaps.
+    pub(super) fn overlap_hazard(&self, other: &Deciding) -> bool {
+        let alive = self.members.is_some() && other.members.is_some();
+        alive
+            && self
+                .sets()
+                .all(|ours| other.sets().all(|theirs| ours.can_be_disjoint(theirs)))
+    }
+}
+
+/// The configurations in a log, in order. The first is the server's initial configuration, or that
+/// of its snapshot.
+#[derive(Clone, Debug)]
+pub(super) struct Configurations(Arc<Vec<Deciding>>);
+
+impl Configurations {
+    pub(super) fn new(first: Deciding) -> Configurations {
+        Configurations(Arc::new(vec![first]))
+    }
+
+    pub(super) fn push(&mut self, deciding: Deciding) {
+        Arc::make_mut(&mut self.0).push(deciding);
+    }
+
+    /// Removes the configurations from index `first` onwards, always keeping the oldest. Returns
+    /// whether any was removed.
+    pub(super) fn truncate_from(&mut self, first: Index) -> bool {
+        let removes = self.0.len() > 1 && self.latest().index >= first;
+        if removes {
+            let keep = self.0.partition_point(|known| known.index < first);
+            Arc::make_mut(&mut self.0).truncate(keep.max(1));
+        }
+        removes
+    }
+
+    /// Replaces all configurations with the one from a snapshot.
+    pub(super) fn reset(&mut self, deciding: Deciding) {
+        let list = Arc::make_mut(&mut self.0);
+        list.clear();
+        list.push(deciding);
+    }
+
+    pub(super) fn latest(&self) -> &Deciding {
+        let last = self.0.last();
+        last.expect("one is always kept")
+    }
+
+    /// Returns the configuration in effect at `index`.
+    pub(super) fn at(&self, index: Index) -> &Deciding {
+        let before = self.0.iter().rev().find(|known| known.index <= index);
+        before.unwrap_or(&self.0[0])
+    }
+
+    /// Returns the configurations with an index greater than `after` and at most `last`.
+    pub(super) fn between(&self, after: Index, last: Index) -> impl Iterator<Item = &Deciding> {
+        let place = self.0.partition_point(|known| known.index <= after);
+        let rest = self.0[place..].iter();
+        rest.take_while(move |known| known.index <= last)
+    }
+}

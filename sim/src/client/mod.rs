@@ -1,0 +1,333 @@
+//! Simulated clients, and the requests and responses that they exchange with servers.
+//!
+//! A client sends each request to the server it believes to be the leader, follows redirects, and
+//! retries on another server after a timeout.
+
+pub(crate) mod requests;
+pub mod workload;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use raftworks_core::{Index, ServerId, Time};
+
+use crate::client::workload::{ClientSettings, key_name};
+use crate::node::command::{Change, Command, Outcome};
+
+/// Identifier of a client. Client 0 is the interactive user, and the scenario's clients are
+/// numbered from 1.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[cfg_attr(feature = "report", derive(serde::Serialize))]
+pub struct ClientId(pub u32);
+
+impl ClientId {
+    /// The client controlled by the interactive user.
+    pub const READER: ClientId = ClientId(0);
+}
+
+/// Maximum number of writes that the user's client can queue.
+pub(crate) const MAX_WAITING_WRITES: usize = 16;
+
+/// Protocol used to serve a read.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum ReadMode {
+    /// `ReadIndex`: the leader confirms its leadership with a quorum (dissertation 6.4). A follower
+    /// gets the read index from the leader.
+    Index,
+    /// Lease read: the leader relies on its lease instead of contacting a quorum (dissertation
+    /// 6.4.1).
+    Lease,
+    /// Stale read: any server responds from its local state.
+    Stale,
+    /// The read is appended to the log and returns the value at its index (dissertation 6.4).
+    Log,
+}
+
+/// An operation that a client requests.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Invocation {
+    /// A command that goes through the log: a write, a compare-and-set or a log read.
+    Command(Command),
+    /// A read that bypasses the log.
+    Read {
+        /// Sequence number. A client's reads and commands share one counter.
+        sequence: u64,
+        /// Key to read.
+        key: Arc<str>,
+        /// Protocol used to serve the read.
+        mode: ReadMode,
+    },
+}
+
+impl Invocation {
+    /// Returns the client's sequence number for this operation.
+    pub fn sequence(&self) -> u64 {
+        match self {
+            Invocation::Command(command) => command.sequence(),
+            Invocation::Read { sequence, .. } => *sequence,
+        }
+    }
+
+    /// Returns the key that the operation accesses.
+    pub fn key(&self) -> &str {
+        match self {
+            Invocation::Command(command) => command.key(),
+            Invocation::Read { key, .. } => key,
+        }
+    }
+}
+
+/// Formats the operation compactly, as in `x=5` or `x?`.
+impl std::fmt::Display for Invocation {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Invocation::Command(command) => command.fmt(f),
+            Invocation::Read { key, .. } => write!(f, "{key}?"),
+        }
+    }
+}
+
+/// A request from a client to a server.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Request {
+    /// Client that sent the request.
+    pub client: ClientId,
+    /// Requested operation.
+    pub invocation: Invocation,
+}
+
+/// A response from a server to a client.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Response {
+    /// Sequence number of the request.
+    pub sequence: u64,
+    /// Result of the request.
+    pub answer: Answer,
+}
+
+/// The result of a client request.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Answer {
+    /// The command was committed and applied.
+    Done {
+        /// Log index of the command.
+        index: Index,
+        /// Result of applying the command.
+        outcome: Outcome,
+    },
+    /// The read succeeded.
+    Value {
+        /// Value of the key, or `None` if it is unset.
+        value: Option<Arc<str>>,
+        /// Last index that the server had applied when it served the read.
+        applied: Index,
+    },
+    /// The server is not the leader.
+    NotLeader {
+        /// Current leader, if the server knows it.
+        leader: Option<ServerId>,
+    },
+    /// Another leader overwrote the command's entry, so this attempt had no effect.
+    Overwritten,
+    /// The server cannot handle the request now. The client should retry.
+    Busy,
+    /// The command failed definitively.
+    ///
+    /// A correct server cannot know this about an entry in its log, so this is sent only when a
+    /// rule is disabled.
+    Failed,
+}
+
+/// A client operation that is queued or in flight, with its retry state.
+#[derive(Clone, Debug)]
+pub struct Operation {
+    /// Requested operation.
+    pub invocation: Invocation,
+    /// Number of the operation in the history, assigned when it is first sent.
+    pub(crate) record: u64,
+    /// Time of the first attempt, or `None` if the operation has not been sent yet.
+    pub asked_at: Option<Time>,
+    /// Server that received the latest attempt.
+    pub asked: ServerId,
+    /// Last server that the client chose itself, rather than by redirect. Retries rotate from here,
+    /// so that a redirect loop cannot keep the client from trying the other servers.
+    pub(crate) tried: ServerId,
+    /// Number of attempts so far.
+    pub attempts: u32,
+    /// Number of redirects followed since the client last waited.
+    pub(crate) redirects: u32,
+    /// Whether the latest attempt was refused.
+    pub(crate) refused: bool,
+    /// Time at which the client retries or gives up.
+    pub(crate) wakes_at: Option<Time>,
+    /// Time at which the client abandons the operation, however the attempts have gone until then.
+    pub(crate) gives_up_at: Option<Time>,
+}
+
+impl Operation {
+    pub(crate) fn new(invocation: Invocation, to: ServerId) -> Operation {
+        Operation {
+            invocation,
+            record: 0,
+            asked_at: None,
+            asked: to,
+            tried: to,
+            attempts: 0,
+            redirects: 0,
+            refused: false,
+            wakes_at: None,
+            gives_up_at: None,
+        }
+    }
+}
+
+/// A simulated client.
+///
+/// It has at most one operation in flight, unless its settings allow more (dissertation 6.3).
+#[derive(Clone, Debug)]
+pub struct Client {
+    pub(crate) id: ClientId,
+    pub(crate) settings: ClientSettings,
+    pub(crate) automatic: bool,
+    pub(crate) sequence: u64,
+    /// Number of operations skipped because too many were already in flight.
+    pub(crate) skipped: u64,
+    /// Operations in flight, oldest first.
+    pub(crate) under_way: Vec<Operation>,
+    pub(crate) waiting: VecDeque<Operation>,
+    pub(crate) leader_hint: ServerId,
+    /// Time at which the client starts its next automatic operation.
+    pub(crate) begins_at: Option<Time>,
+    /// Earliest of the client's timers.
+    pub(crate) wakes_at: Option<Time>,
+    pub(crate) last_request: Option<Request>,
+    /// Keys used by the client's automatic operations.
+    pub(crate) keys: Arc<[Arc<str>]>,
+    /// Last known value of each key, used as the expected value in a compare-and-set.
+    pub(crate) known: Vec<Option<Arc<str>>>,
+    pub(crate) completed: u64,
+    pub(crate) abandoned: u64,
+    pub(crate) last_completed: Option<(Invocation, Answer)>,
+}
+
+impl Client {
+    /// Creates an idle client. Client 0 is the user's, and all others generate their own requests.
+    pub(crate) fn new(number: u32, settings: ClientSettings) -> Client {
+        let keys = if number > 0 { settings.keys } else { 0 };
+        let keys: Arc<[Arc<str>]> = (0..keys).map(|place| key_name(place).into()).collect();
+        let compares = settings.cas_ppm > 0;
+        Client {
+            id: ClientId(number),
+            settings,
+            automatic: number > 0,
+            sequence: 0,
+            skipped: 0,
+            under_way: Vec::new(),
+            waiting: VecDeque::new(),
+            leader_hint: settings.near.unwrap_or(ServerId(1)),
+            begins_at: None,
+            wakes_at: None,
+            last_request: None,
+            known: vec![None; if compares { keys.len() } else { 0 }],
+            keys,
+            completed: 0,
+            abandoned: 0,
+            last_completed: None,
+        }
+    }
+
+    /// Returns the client's id.
+    pub fn id(&self) -> ClientId {
+        self.id
+    }
+
+    /// Returns the client's workload settings.
+    pub fn settings(&self) -> &ClientSettings {
+        &self.settings
+    }
+
+    /// Returns the oldest operation in flight, if any.
+    pub fn current(&self) -> Option<&Operation> {
+        self.under_way.first()
+    }
+
+    /// Returns all operations in flight, oldest first.
+    pub fn under_way(&self) -> &[Operation] {
+        &self.under_way
+    }
+
+    /// Returns the queued operations that have not been sent yet.
+    pub fn waiting(&self) -> impl Iterator<Item = &Operation> {
+        self.waiting.iter()
+    }
+
+    /// Returns the server that the client believes to be the leader.
+    pub fn leader_hint(&self) -> ServerId {
+        self.leader_hint
+    }
+
+    /// Returns the time at which the client next sends a request or times out.
+    pub fn wakes_at(&self) -> Option<Time> {
+        self.wakes_at
+    }
+
+    /// Returns the number of completed operations.
+    pub fn completed(&self) -> u64 {
+        self.completed
+    }
+
+    /// Returns the number of operations that the client abandoned without learning their result.
+    pub fn abandoned(&self) -> u64 {
+        self.abandoned
+    }
+
+    /// Returns the most recently completed operation and its response.
+    pub fn last_completed(&self) -> Option<&(Invocation, Answer)> {
+        self.last_completed.as_ref()
+    }
+
+    /// Returns the lowest sequence number of any command in flight, or `next` if there is none.
+    pub(crate) fn unanswered(&self, next: u64) -> u64 {
+        let commands = self.under_way.iter().filter_map(|operation| {
+            let Invocation::Command(command) = &operation.invocation else {
+                return None;
+            };
+            Some(command.sequence())
+        });
+        commands.min().unwrap_or(next)
+    }
+
+    /// Updates the last known value of a key from a response.
+    pub(crate) fn learn(&mut self, invocation: &Invocation, answer: &Answer) {
+        let value = match answer {
+            Answer::Value { value, .. } => value.clone(),
+            Answer::Done { outcome, .. } => match (outcome, invocation) {
+                (Outcome::Unequal { current: value } | Outcome::Value { value }, _) => {
+                    value.clone()
+                }
+                (Outcome::Done, Invocation::Command(command)) => match command.change() {
+                    Change::Set { value } | Change::CompareAndSet { value, .. } => {
+                        Some(Arc::clone(value))
+                    }
+                    Change::Get => return,
+                },
+                _ => return,
+            },
+            _ => return,
+        };
+        let key = invocation.key();
+        let place = self.keys.iter().position(|known| &**known == key);
+        if let Some(known) = place.and_then(|place| self.known.get_mut(place)) {
+            *known = value;
+        }
+    }
+
+    /// Recomputes `wakes_at` from the client's timers.
+    pub(crate) fn set_alarm(&mut self) {
+        let own = self.under_way.iter().filter_map(|o| o.wakes_at).min();
+        self.wakes_at = match (own, self.begins_at) {
+            (Some(own), Some(next)) => Some(own.min(next)),
+            (own, next) => own.or(next),
+        };
+    }
+}

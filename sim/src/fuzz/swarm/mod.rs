@@ -1,0 +1,206 @@
+//! Scenario fuzzer based on swarm testing.
+//!
+//! Each seed selects a random subset of the fault types and their intensity, along with the cluster
+//! size, Raft options, client workload and administrative actions. Leaving features out matters as
+//! much as including them: in our measurements, random subsets quickly found bugs that a fixed mix
+//! never did. Some seeds instead generate targeted scenarios for stale leaders or for power outages
+//! during elections.
+//!
+//! A seed expands to an ordinary [`Scenario`], which can be printed, opened in the playground and
+//! shrunk. It ends with a recovery phase that checks liveness. To fuzz from a state of an existing
+//! run, use [`fork_search`](super::fork_search).
+//!
+//! ```
+//! use raftworks_sim::fuzz::swarm::{self, Profile};
+//!
+//! let profile = Profile {
+//!     chaos_us: 1_000_000,
+//!     ..Profile::default()
+//! };
+//! let result = swarm::run(7, &profile);
+//! assert!(result.violations.is_empty());
+//! assert_eq!(result.digest, swarm::run(7, &profile).digest);
+//! ```
+
+mod cluster;
+pub(super) mod faults;
+mod power_outage;
+pub(super) mod rng;
+mod stale_leader;
+
+use std::sync::Arc;
+
+use raftworks_core::Time;
+
+use self::faults::Kind;
+use self::rng::Dice;
+use crate::check::coverage::Coverage;
+use crate::check::liveness::{Liveness, Verdict};
+use crate::check::safety::{Property, Violation};
+use crate::replay::digest::Digest;
+use crate::scenario::{Order, Scenario, Step, When};
+use crate::security::equivocation::Proof;
+use crate::world::World;
+use crate::world::abort::Finding;
+use crate::world::action::Action;
+use crate::world::event::EventKind;
+
+/// Event limit for one run, far above what the busiest run needs.
+const MAX_EVENTS: u64 = 5_000_000;
+
+/// Bounds on the scenarios that the fuzzer generates.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Profile {
+    /// Duration of the fault injection phase, in simulated microseconds.
+    pub chaos_us: u64,
+    /// Minimum and maximum cluster size, inclusive.
+    pub servers: (u64, u64),
+    /// Whether to generate membership changes.
+    pub membership: bool,
+}
+
+impl Default for Profile {
+    /// Returns a profile with ten seconds of faults, one to seven servers, and membership changes.
+    fn default() -> Self {
+        Profile {
+            chaos_us: 10_000_000,
+            servers: (1, 7),
+            membership: true,
+        }
+    }
+}
+
+/// The result of running one seed.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Outcome {
+    /// The seed of the run.
+    pub seed: u64,
+    /// Number of events simulated.
+    pub events: u64,
+    /// Time of the last event.
+    pub time: Time,
+    /// Hash of all events.
+    pub digest: Digest,
+    /// Safety violations. The run stops at the first one, or at the first of the target property if
+    /// one was given.
+    pub violations: Vec<Violation>,
+    /// The reason that the run was aborted, if it was.
+    pub finding: Option<Finding>,
+    /// Proofs of equivocation, if messages are signed.
+    pub proofs: Vec<Proof>,
+    /// Result of the liveness check, or `None` if the run ended before there was one.
+    pub liveness: Option<Verdict>,
+    /// Coverage counters of the run.
+    pub coverage: Coverage,
+}
+
+impl Outcome {
+    /// Returns whether the run passed: no violation, abort or equivocation, and a successful
+    /// recovery.
+    pub fn is_good(&self) -> bool {
+        let recovered = self.liveness.as_ref().is_some_and(Verdict::holds);
+        let failed = !self.violations.is_empty() || self.finding.is_some();
+        !failed && self.proofs.is_empty() && recovered
+    }
+}
+
+/// Generates the scenario for `seed`.
+pub fn scenario(seed: u64, profile: &Profile) -> Scenario {
+    let dice = Dice::new(seed);
+    let mut cluster = cluster::draw(dice, profile);
+    let (chaos_us, links, mut steps) = if stale_leader::is_drawn(dice, &cluster) {
+        stale_leader::cluster(dice, profile, &mut cluster);
+        let steps = stale_leader::steps(dice, profile, &cluster);
+        (stale_leader::lasts_us(profile), Vec::new(), steps)
+    } else if power_outage::is_drawn(dice, &cluster) {
+        let chaos_us = profile.chaos_us.min(power_outage::CHAOS_US);
+        let steps = power_outage::draw(dice, chaos_us, &mut cluster);
+        (chaos_us, Vec::new(), steps)
+    } else {
+        cluster::make_uneven(dice, &mut cluster);
+        // The workload clients already write. Writes by the user are generated only for fork
+        // searches.
+        let possible = |kind| match kind {
+            Kind::Member => profile.membership,
+            kind => kind != Kind::Write,
+        };
+        let steps = faults::draw(dice, profile.chaos_us, possible, &cluster);
+        (profile.chaos_us, cluster::links(dice), steps)
+    };
+    steps.push((chaos_us, Action::Settle));
+    steps.sort_by_key(|(time, _)| *time);
+    Scenario {
+        title: format!("Swarm {seed}"),
+        about: String::new(),
+        seed,
+        until: Time(2 * chaos_us),
+        cluster,
+        links,
+        steps: steps.into_iter().map(step).collect(),
+        expectations: Vec::new(),
+        translations: Vec::new(),
+    }
+}
+
+fn step((time_us, action): (u64, Action)) -> Step {
+    Step {
+        line: 0,
+        then: false,
+        when: When::At(Time(time_us)),
+        delay_us: 0,
+        order: Order::Act(action),
+    }
+}
+
+/// Generates and runs the scenario for `seed`.
+pub fn run(seed: u64, profile: &Profile) -> Outcome {
+    play(Arc::new(scenario(seed, profile)), seed)
+}
+
+/// Runs `scenario` until the first violation, until its recovery phase passes or fails, or else
+/// until its end time.
+pub fn play(scenario: Arc<Scenario>, seed: u64) -> Outcome {
+    play_for(scenario, seed, None)
+}
+
+/// Runs `scenario` like [`run_scenario`], but if `target` is given, only a violation of that
+/// property stops the run.
+pub fn play_for(scenario: Arc<Scenario>, seed: u64, wanted: Option<Property>) -> Outcome {
+    let until = scenario.until;
+    let mut world = World::new(scenario, seed);
+    world.leave_packets_out();
+    let mut liveness: Option<Liveness> = None;
+    while world.events() < MAX_EVENTS {
+        let Some(event) = world.step() else {
+            break;
+        };
+        let acted = matches!(event.kind, EventKind::Acted { .. });
+        let late = event.time > until;
+        let mut failed = world.violations().iter();
+        if failed.any(|violation| wanted.is_none_or(|wanted| violation.property == wanted)) {
+            break;
+        }
+        let decided = match &mut liveness {
+            Some(liveness) => liveness.observe(&world).is_some(),
+            None if acted && world.calm().is_some() => {
+                liveness = Liveness::new(&world);
+                false
+            }
+            None => late,
+        };
+        if decided {
+            break;
+        }
+    }
+    Outcome {
+        seed,
+        events: world.events(),
+        time: world.now(),
+        digest: world.digest(),
+        violations: world.violations().to_vec(),
+        finding: world.finding().copied(),
+        proofs: world.proofs().to_vec(),
+        liveness: liveness.and_then(|liveness| liveness.verdict().cloned()),
+        coverage: world.coverage(),
+    }
+}

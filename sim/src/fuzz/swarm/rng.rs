@@ -1,0 +1,70 @@
+//! Keyed RNG for the fuzzer. Each decision has its own key, so adding a fault type does not change
+//! the values drawn for other purposes.
+
+use crate::rng::{Draw, MILLION, Purpose};
+
+/// Domain separator for the fuzzer's random values. The discriminants determine what every seed
+/// generates, so never change or reuse one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[repr(u64)]
+pub(super) enum For {
+    Servers = 1,
+    Loss = 2,
+    Duplication = 3,
+    Latency = 4,
+    Disk = 5,
+    Clients = 6,
+    ClientPause = 7,
+    Options = 8,
+    Lease = 9,
+    Sizes = 10,
+    Snapshots = 11,
+    Backoff = 12,
+    Priority = 13,
+    Members = 14,
+    Wishes = 15,
+    Exists = 20,
+    Weight = 21,
+    Period = 22,
+    Gap = 23,
+    Kind = 24,
+    Who = 25,
+    Whom = 26,
+    Lasts = 27,
+    Detail = 28,
+    Heartbeat = 29,
+    Links = 30,
+    Site = 31,
+    Moment = 32,
+    Danger = 33,
+    Outage = 34,
+    Uneven = 35,
+}
+
+/// The source of all random decisions for one fuzzer seed.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::fuzz) struct Dice(Draw);
+
+impl Dice {
+    pub(in crate::fuzz) fn new(seed: u64) -> Dice {
+        Dice(Draw(seed))
+    }
+
+    /// Returns a uniformly distributed number in `low..=high`.
+    pub(super) fn between(self, what: For, count: u64, low: u64, high: u64) -> u64 {
+        self.0
+            .between(Purpose::Swarm, [what as u64, count, 0, 0], low, high)
+    }
+
+    /// Returns a random element of `options`, which must not be empty.
+    pub(super) fn one<T: Copy>(self, what: For, count: u64, of: &[T]) -> T {
+        of[self.between(what, count, 0, of.len() as u64 - 1) as usize]
+    }
+
+    /// Returns `true` with a probability of `percent`%.
+    pub(super) fn percent(self, what: For, count: u64, percent: u32) -> bool {
+        let chance = percent * (MILLION / 100);
+        self.0
+            .chance(Purpose::Swarm, [what as u64, count, 1, 0], chance)
+    }
+}

@@ -1,0 +1,254 @@
+//! Messages in the simulated network: addresses, stable IDs, payloads and in-flight state.
+
+use raftworks_core::{Body, Message, ServerId, Term, Time};
+
+use crate::client::{ClientId, Request, Response};
+use crate::node::command::Command;
+use crate::security::attack::Trick;
+use crate::security::protection::Seal;
+
+/// A network endpoint.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum Address {
+    /// A server.
+    Server(ServerId),
+    /// A client.
+    Client(ClientId),
+}
+
+/// The kind of a message. Requests and their replies are distinct kinds.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum MessageKind {
+    /// A candidate's request for a vote.
+    RequestVote,
+    /// The reply to `RequestVote`.
+    RequestVoteReply,
+    /// A leader's replication request or heartbeat.
+    AppendEntries,
+    /// The reply to `AppendEntries`.
+    AppendEntriesReply,
+    /// A pre-candidate's request for a pre-vote.
+    RequestPreVote,
+    /// The reply to `RequestPreVote`.
+    RequestPreVoteReply,
+    /// A snapshot chunk sent by the leader.
+    InstallSnapshot,
+    /// The reply to `InstallSnapshot`.
+    InstallSnapshotReply,
+    /// A leader's request that a follower start an election immediately.
+    TimeoutNow,
+    /// A follower's request for the index at which it can serve a linearizable read.
+    ReadIndex,
+    /// The reply to `ReadIndex`.
+    ReadIndexReply,
+    /// A client's request.
+    Request,
+    /// A server's response to a client.
+    Response,
+    /// The first message of a key exchange between two servers.
+    KeyRequest,
+    /// The reply to `KeyRequest`.
+    KeyReply,
+}
+
+/// All message kinds, in declaration order.
+pub const MESSAGE_KINDS: [MessageKind; 15] = [
+    MessageKind::RequestVote,
+    MessageKind::RequestVoteReply,
+    MessageKind::AppendEntries,
+    MessageKind::AppendEntriesReply,
+    MessageKind::RequestPreVote,
+    MessageKind::RequestPreVoteReply,
+    MessageKind::InstallSnapshot,
+    MessageKind::InstallSnapshotReply,
+    MessageKind::TimeoutNow,
+    MessageKind::ReadIndex,
+    MessageKind::ReadIndexReply,
+    MessageKind::Request,
+    MessageKind::Response,
+    MessageKind::KeyRequest,
+    MessageKind::KeyReply,
+];
+
+impl MessageKind {
+    /// Returns whether this kind is a reply to another message.
+    pub fn is_reply(self) -> bool {
+        matches!(
+            self,
+            MessageKind::RequestVoteReply
+                | MessageKind::AppendEntriesReply
+                | MessageKind::RequestPreVoteReply
+                | MessageKind::InstallSnapshotReply
+                | MessageKind::ReadIndexReply
+                | MessageKind::Response
+                | MessageKind::KeyReply
+        )
+    }
+}
+
+/// A stable message identifier, such as "the third `AppendEntries` from server 2 to server 5 in
+/// term 4".
+///
+/// Unlike a global counter, it is unaffected by unrelated changes elsewhere in the run.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct MessageId {
+    /// The sender.
+    pub from: Address,
+    /// The receiver.
+    pub to: Address,
+    /// The message kind.
+    pub kind: MessageKind,
+    /// The sender's term, or 0 for client and key exchange messages.
+    pub term: Term,
+    /// The sequence number among messages of this kind on this link, starting at 1. A duplicate
+    /// gets its own number.
+    pub number: u32,
+}
+
+impl MessageId {
+    /// Returns the sender and the receiver, if both are servers.
+    pub fn servers(self) -> Option<(ServerId, ServerId)> {
+        match (self.from, self.to) {
+            (Address::Server(from), Address::Server(to)) => Some((from, to)),
+            _ => None,
+        }
+    }
+}
+
+/// The payload of a network message.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Packet {
+    /// A Raft message between servers.
+    Raft(Message<Command>),
+    /// A request from a client.
+    Request(Request),
+    /// A response to a client.
+    Response(Response),
+    /// A key exchange message. Servers exchange keys before any encrypted traffic.
+    Key {
+        /// Whether this is the reply rather than the request.
+        is_reply: bool,
+    },
+}
+
+impl Packet {
+    /// Returns the message kind.
+    pub fn kind(&self) -> MessageKind {
+        match self {
+            Packet::Raft(message) => match message.body {
+                Body::RequestVote { .. } => MessageKind::RequestVote,
+                Body::RequestVoteReply { .. } => MessageKind::RequestVoteReply,
+                Body::AppendEntries { .. } => MessageKind::AppendEntries,
+                Body::AppendEntriesAccepted { .. } | Body::AppendEntriesRejected { .. } => {
+                    MessageKind::AppendEntriesReply
+                }
+                Body::RequestPreVote { .. } => MessageKind::RequestPreVote,
+                Body::RequestPreVoteReply { .. } => MessageKind::RequestPreVoteReply,
+                Body::InstallSnapshot { .. } => MessageKind::InstallSnapshot,
+                Body::InstallSnapshotReply { .. } => MessageKind::InstallSnapshotReply,
+                Body::TimeoutNow => MessageKind::TimeoutNow,
+                Body::ReadIndex { .. } => MessageKind::ReadIndex,
+                Body::ReadIndexReply { .. } => MessageKind::ReadIndexReply,
+            },
+            Packet::Request(_) => MessageKind::Request,
+            Packet::Response(_) => MessageKind::Response,
+            Packet::Key { is_reply: false } => MessageKind::KeyRequest,
+            Packet::Key { is_reply: true } => MessageKind::KeyReply,
+        }
+    }
+
+    /// Returns the approximate size on the wire, in bytes.
+    pub fn size_bytes(&self) -> u64 {
+        const FRAME_BYTES: u64 = 40;
+        let carried = match self {
+            Packet::Raft(message) => match &message.body {
+                Body::AppendEntries { entries, .. } => {
+                    let sizes = entries.iter().map(|entry| {
+                        let command = entry.command();
+                        command.map_or(0, raftworks_core::Command::size_bytes) + 16
+                    });
+                    sizes.sum()
+                }
+                Body::InstallSnapshot { data, .. } => data.len() as u64,
+                _ => 0,
+            },
+            Packet::Request(request) => request.invocation.key().len() as u64,
+            Packet::Response(_) => 0,
+            Packet::Key { .. } => 32,
+        };
+        FRAME_BYTES + carried
+    }
+
+    /// Returns the sender's term, or 0 for client and key exchange messages.
+    pub fn term(&self) -> Term {
+        match self {
+            Packet::Raft(message) => message.term,
+            Packet::Request(_) | Packet::Response(_) | Packet::Key { .. } => Term(0),
+        }
+    }
+}
+
+/// The scheduled outcome of an in-flight message.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Fate {
+    /// The message reaches its receiver.
+    Arrives,
+    /// The network drops the message at random.
+    Lost,
+    /// The message is dropped because the link is cut.
+    Cut,
+    /// The message arrives corrupted and is discarded.
+    Corrupt,
+    /// The message is evicted because the link is over capacity.
+    Crowded,
+}
+
+/// A message that has been sent but not yet delivered or lost.
+#[derive(Clone, Debug)]
+pub struct Flight {
+    /// The message's ID.
+    pub id: MessageId,
+    /// The payload.
+    pub packet: Packet,
+    /// The index of the event that sent the message.
+    pub sent_in: u64,
+    /// The time at which the message was sent.
+    pub sent_at: Time,
+    /// The nominal arrival time, ignoring loss. It is not updated while the message is held.
+    pub arrives_at: Time,
+    /// The time at which the outcome takes effect: on arrival, or halfway for a message that is
+    /// lost or on a cut link.
+    pub ends_at: Time,
+    /// The scheduled outcome.
+    pub fate: Fate,
+    /// The time since which the message has been held, if it is being held.
+    pub held_at: Option<Time>,
+    /// Whether the message is held because its link is clogged.
+    pub clogged: bool,
+    /// Whether the message has already been queued at a slow receiver.
+    pub(crate) waited: bool,
+    /// The sequence number of the original, if this message is a duplicate.
+    pub copy_of: Option<u32>,
+    /// The authentication data, if the message is protected.
+    pub seal: Option<Box<Seal>>,
+    /// The attack that produced or modified the message, if any.
+    pub trick: Option<Trick>,
+    /// The ticket of this message's current heap entry, which distinguishes it from stale entries.
+    pub(crate) ticket: u64,
+}
+
+impl Flight {
+    /// Returns the ID of the original, if this message is a duplicate.
+    pub fn original(&self) -> Option<MessageId> {
+        let number = self.copy_of?;
+        Some(MessageId { number, ..self.id })
+    }
+
+    /// Returns the fraction of the link traversed at `now`, from 0 to 1,000.
+    pub fn progress_permille(&self, now: Time) -> u64 {
+        let now = self.held_at.unwrap_or(now).0;
+        let whole = self.arrives_at.0.saturating_sub(self.sent_at.0).max(1);
+        let gone = now.saturating_sub(self.sent_at.0).min(whole);
+        gone * 1000 / whole
+    }
+}

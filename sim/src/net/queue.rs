@@ -1,0 +1,209 @@
+//! Priority queue of in-flight messages, ordered by the time of their delivery or loss.
+//!
+//! Messages live in a slab, and a binary heap refers to them by slot. Rescheduling, suspending or
+//! removing a message does not search the heap. It invalidates the message's ticket instead, and
+//! stale entries are discarded when they reach the top. The top entry is therefore always valid.
+//!
+//! Timers are not queued here: servers and clients are few enough to scan.
+
+use std::cmp::{Ordering, Reverse};
+use std::collections::BinaryHeap;
+
+use raftworks_core::Time;
+
+use crate::net::message::{Address, Flight, MessageId};
+
+/// A heap entry for one in-flight message. Ties in time are broken by message ID rather than by
+/// insertion order.
+#[derive(Clone, Copy, Debug)]
+struct Entry {
+    time: Time,
+    key: u64,
+    /// The unique ticket in the high bits and the slot in the low `SLOT_BITS` bits.
+    place: u64,
+}
+
+/// The number of bits for the slot. This allows 268 million messages in flight and 68 billion
+/// tickets per run, far more than is feasible to simulate.
+const SLOT_BITS: u32 = 28;
+
+impl Entry {
+    #[inline]
+    fn new(slot: u32, flight: &Flight) -> Entry {
+        debug_assert!(
+            slot >> SLOT_BITS == 0,
+            "more messages than there are places"
+        );
+        Entry {
+            time: flight.ends_at,
+            key: key_of(flight.id),
+            place: flight.ticket << SLOT_BITS | u64::from(slot),
+        }
+    }
+
+    #[inline]
+    fn slot(&self) -> u32 {
+        self.place as u32 & ((1 << SLOT_BITS) - 1)
+    }
+
+    #[inline]
+    fn ticket(&self) -> u64 {
+        self.place >> SLOT_BITS
+    }
+
+    #[inline]
+    fn order(&self) -> (Time, u64, u64) {
+        (self.time, self.key, self.place)
+    }
+}
+
+impl PartialEq for Entry {
+    fn eq(&self, other: &Entry) -> bool {
+        self.place == other.place
+    }
+}
+
+impl Eq for Entry {}
+
+impl PartialOrd for Entry {
+    fn partial_cmp(&self, other: &Entry) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+
+    // The heap compares with `le`, and the times almost always differ.
+    #[inline]
+    fn le(&self, other: &Entry) -> bool {
+        if self.time != other.time {
+            return self.time < other.time;
+        }
+        self.order() <= other.order()
+    }
+}
+
+impl Ord for Entry {
+    fn cmp(&self, other: &Entry) -> Ordering {
+        self.order().cmp(&other.order())
+    }
+}
+
+/// The in-flight messages, ordered by their `ends_at` time.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Queue {
+    heap: BinaryHeap<Reverse<Entry>>,
+    slots: Vec<Option<Flight>>,
+    free: Vec<u32>,
+    tickets: u64,
+}
+
+/// Packs a message ID into the key that orders simultaneous messages.
+pub(crate) fn key_of(id: MessageId) -> u64 {
+    let end = |address| match address {
+        Address::Server(server) => server.0 & 0xFFF,
+        Address::Client(client) => u64::from(client.0 & 0x7FF) | 0x800,
+    };
+    (end(id.to) << 52) | (end(id.from) << 40) | ((id.kind as u64) << 36) | u64::from(id.number)
+}
+
+impl Queue {
+    /// Schedules a message for its `ends_at` time and returns its slot.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub(crate) fn launch(&mut self, mut flight: Flight) -> u32 {
+        self.tickets += 1;
+        flight.ticket = self.tickets;
+        let slot = self.free.pop().unwrap_or_else(|| {
+            self.slots.push(None);
+            self.slots.len() as u32 - 1
+        });
+        self.push(slot, &flight);
+        self.slots[slot as usize] = Some(flight);
+        slot
+    }
+
+    /// Reschedules a message after its `ends_at` changed, invalidating its old heap entry.
+    pub(crate) fn reschedule(&mut self, slot: u32) {
+        self.tickets += 1;
+        let ticket = self.tickets;
+        if let Some(flight) = &mut self.slots[slot as usize] {
+            flight.ticket = ticket;
+            let flight = flight.clone();
+            self.push(slot, &flight);
+        }
+        self.settle();
+    }
+
+    /// Unschedules a message until the next `reschedule`. It keeps its slot.
+    pub(crate) fn suspend(&mut self, slot: u32) {
+        if let Some(flight) = &mut self.slots[slot as usize] {
+            flight.ticket = 0;
+        }
+        self.settle();
+    }
+
+    /// Removes a message and frees its slot.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub(crate) fn remove(&mut self, slot: u32) -> Option<Flight> {
+        let flight = self.slots[slot as usize].take();
+        if flight.is_some() {
+            self.free.push(slot);
+        }
+        self.settle();
+        flight
+    }
+
+    /// Returns the time and slot of the earliest scheduled message.
+    pub(crate) fn next(&self) -> Option<(Time, u32)> {
+        self.heap.peek().map(|Reverse(e)| (e.time, e.slot()))
+    }
+
+    /// Returns the slot and time of every message that is not suspended, in arbitrary order.
+    pub(crate) fn scheduled(&self) -> impl Iterator<Item = (u32, Time)> {
+        let entries = self.heap.iter().map(|Reverse(entry)| entry);
+        let current = entries.filter(|entry| {
+            let flight = self.get(entry.slot());
+            flight.is_some_and(|flight| flight.ticket == entry.ticket())
+        });
+        current.map(|entry| (entry.slot(), entry.time))
+    }
+
+    pub(crate) fn get(&self, slot: u32) -> Option<&Flight> {
+        self.slots.get(slot as usize)?.as_ref()
+    }
+
+    pub(crate) fn get_mut(&mut self, slot: u32) -> Option<&mut Flight> {
+        self.slots.get_mut(slot as usize)?.as_mut()
+    }
+
+    /// Returns the slot of the message with this ID. Takes linear time.
+    pub(crate) fn find(&self, id: MessageId) -> Option<u32> {
+        let named = |slot: &Option<Flight>| slot.as_ref().is_some_and(|f| f.id == id);
+        self.slots.iter().position(named).map(|slot| slot as u32)
+    }
+
+    /// Returns all messages in slot order.
+    pub(crate) fn flights(&self) -> impl Iterator<Item = &Flight> {
+        self.slots.iter().flatten()
+    }
+
+    /// Returns the occupied slots.
+    pub(crate) fn slots(&self) -> Vec<u32> {
+        let slots = self.slots.iter().zip(0_u32..);
+        let used = slots.filter(|(flight, _)| flight.is_some());
+        used.map(|(_, slot)| slot).collect()
+    }
+
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    fn push(&mut self, slot: u32, flight: &Flight) {
+        self.heap.push(Reverse(Entry::new(slot, flight)));
+    }
+
+    /// Pops stale entries until the top of the heap is valid.
+    fn settle(&mut self) {
+        while let Some(Reverse(entry)) = self.heap.peek() {
+            let flight = self.slots[entry.slot() as usize].as_ref();
+            if flight.is_some_and(|flight| flight.ticket == entry.ticket()) {
+                return;
+            }
+            self.heap.pop();
+        }
+    }
+}

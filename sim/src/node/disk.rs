@@ -1,0 +1,452 @@
+//! A simulated disk: a server's durable state and its queue of pending writes.
+//!
+//! Each write has its own latency, but writes complete in the order in which they were issued. A
+//! write is atomic unless a fault tears it. A crash discards pending writes.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use raftworks_core::{
+    Entry, HardState, Index, Install, LogWrite, Payload, Position, Saved, Snapshot, SnapshotWrite,
+    Term, Time, WriteId,
+};
+
+use crate::client::ClientId;
+use crate::node::command::Command;
+use crate::replay::chunked_vec::Chunked;
+use crate::rng::lognormal::KnownCurve;
+use crate::world::settings::{InitialLog, Span};
+
+/// A write that has been issued but is not yet durable.
+#[derive(Clone, Debug)]
+pub struct PendingWrite {
+    /// The ID that the server assigned to the write.
+    pub id: WriteId,
+    /// The new hard state, if it changed.
+    pub hard_state: Option<HardState>,
+    /// The range of log entries to write, if any.
+    pub log: Option<LogWrite>,
+    /// The snapshot or snapshot chunk to store, if any.
+    pub snapshot: Option<Box<SnapshotWrite>>,
+    /// The index up to which the log is compacted, inclusive.
+    pub compact: Option<Index>,
+    /// The virtual time at which the write completes.
+    pub done_at: Time,
+    /// The entries in the `log` range.
+    pub(crate) entries: Vec<Entry<Command>>,
+    /// The server's term when it issued the write.
+    pub(crate) term: Term,
+    /// The index of the event that issued the write.
+    pub(crate) asked_in: u64,
+}
+
+impl PendingWrite {
+    /// Returns the snapshot that this write installs, if it stores the final chunk of one.
+    pub(crate) fn installed(&self) -> Option<&Arc<Snapshot>> {
+        match self.snapshot.as_deref() {
+            Some(SnapshotWrite::Part {
+                snapshot,
+                installs: Some(_),
+                ..
+            }) => Some(snapshot),
+            _ => None,
+        }
+    }
+}
+
+/// A server's simulated disk.
+#[derive(Clone, Debug, Default)]
+pub struct Disk {
+    hard_state: HardState,
+    log: Chunked<Entry<Command>>,
+    /// The index preceding the first entry of `log`. Entries up to `compacted` may still be in
+    /// `log`, but count as deleted.
+    origin: Index,
+    compacted: Index,
+    snapshot: Option<Arc<Snapshot>>,
+    /// The snapshots that may still be needed, with their serialized data.
+    images: Vec<(Arc<Snapshot>, Arc<[u8]>)>,
+    /// A partially received snapshot.
+    partial: Option<(Arc<Snapshot>, Vec<u8>)>,
+    pending: VecDeque<PendingWrite>,
+    /// The upper bound on write latency, if any.
+    pub(crate) most_us: Option<u64>,
+    /// The write latency, if it differs from the cluster's default.
+    pub(crate) takes: Option<Span>,
+    /// The cached distribution of the write latency.
+    pub(crate) curve: KnownCurve,
+    state: DiskState,
+    /// Whether a record fails its checksum, which prevents the server from restarting.
+    pub(crate) rotten: bool,
+    /// The contents that are really durable, if the disk acknowledges writes without persisting
+    /// them.
+    honest: Option<Box<Disk>>,
+}
+
+/// The health of a disk, which determines whether its writes complete.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum DiskState {
+    /// Writes complete normally.
+    #[default]
+    Well,
+    /// No write completes.
+    Stuck,
+    /// A write of log entries or snapshot data blocks, along with all writes behind it.
+    Full,
+    /// The next write fails instead of completing.
+    Failing,
+}
+
+impl Disk {
+    /// Creates a disk whose log has the given terms.
+    ///
+    /// Entries with the same index and term are identical on every disk, as the Log Matching
+    /// property requires.
+    pub(crate) fn with_log(initial: &InitialLog) -> Disk {
+        let mut disk = Disk::default();
+        for (&term, index) in initial.terms.iter().zip(1_u64..) {
+            let value = format!("{index}.{}", term.0);
+            disk.log.push(Entry {
+                index: Index(index),
+                term,
+                payload: Payload::Command(Command::new(ClientId::READER, 0, "x", &value)),
+            });
+        }
+        let last = initial.terms.last().copied().unwrap_or_default();
+        disk.hard_state.term = initial.term.unwrap_or_default().max(last);
+        disk
+    }
+
+    /// Returns the durable hard state.
+    pub fn hard_state(&self) -> HardState {
+        self.hard_state
+    }
+
+    /// Returns the durable log entries, excluding compacted ones.
+    pub fn entries(&self) -> impl Iterator<Item = &Entry<Command>> {
+        let compacted = self.compacted;
+        self.log.iter().filter(move |entry| entry.index > compacted)
+    }
+
+    /// Returns the snapshot that a restart would load.
+    pub fn snapshot(&self) -> Option<&Arc<Snapshot>> {
+        self.snapshot.as_ref()
+    }
+
+    /// Returns the serialized data of `snapshot`, if it is on this disk.
+    pub(crate) fn image(&self, snapshot: &Snapshot) -> Option<&Arc<[u8]>> {
+        let mut images = self.images.iter();
+        let found = images.find(|(other, _)| other.last == snapshot.last)?;
+        Some(&found.1)
+    }
+
+    /// Stores a snapshot's data and deletes the data of snapshots that are no longer `needed`.
+    pub(crate) fn keep_image(
+        &mut self,
+        snapshot: Arc<Snapshot>,
+        image: Arc<[u8]>,
+        needed: impl Fn(&Snapshot) -> bool,
+    ) {
+        // Keep the current snapshot, because a crash would restore it until the new one is durable.
+        // Keep those in pending writes for the same reason.
+        let under_way = self
+            .pending
+            .iter()
+            .filter_map(|write| match write.snapshot.as_deref() {
+                Some(SnapshotWrite::Taken(snapshot)) => Some(snapshot.last),
+                _ => None,
+            });
+        let own = self.snapshot.as_ref().map(|own| own.last);
+        let kept: Vec<Position> = under_way.chain(own).collect();
+        self.images
+            .retain(|(other, _)| needed(other) || kept.contains(&other.last));
+        self.images.push((snapshot, image));
+    }
+
+    /// Returns the pending writes, oldest first.
+    pub fn pending(&self) -> impl Iterator<Item = &PendingWrite> {
+        self.pending.iter()
+    }
+
+    /// Returns the durable state that a restarting server would load.
+    pub(crate) fn saved(&self) -> Saved<Command> {
+        Saved {
+            hard_state: self.hard_state,
+            snapshot: self.snapshot.clone(),
+            partial: self
+                .partial
+                .as_ref()
+                .map(|(snapshot, bytes)| (Arc::clone(snapshot), bytes.len() as u64)),
+            entries: self.entries().cloned().collect(),
+            applied: Index::ZERO,
+        }
+    }
+
+    #[inline]
+    pub(crate) fn next_done_at(&self) -> Option<Time> {
+        let first = self.pending.front()?;
+        let waits = match self.state {
+            DiskState::Well | DiskState::Failing => false,
+            DiskState::Stuck => true,
+            DiskState::Full => first.log.is_some() || first.snapshot.is_some(),
+        };
+        (!waits).then_some(first.done_at)
+    }
+
+    /// Returns the disk's health.
+    pub fn state(&self) -> DiskState {
+        self.state
+    }
+
+    /// Returns the write latency, if it differs from the cluster's default.
+    pub fn takes(&self) -> Option<Span> {
+        self.takes
+    }
+
+    /// Returns whether the disk acknowledges writes without making them durable.
+    pub fn lies(&self) -> bool {
+        self.honest.is_some()
+    }
+
+    /// Returns whether a record on the disk fails its checksum.
+    pub fn is_rotten(&self) -> bool {
+        self.rotten
+    }
+
+    pub(crate) fn set_state(&mut self, state: DiskState) {
+        self.state = state;
+    }
+
+    /// Starts acknowledging writes without making them durable, so that a crash loses them.
+    pub(crate) fn begin_to_lie(&mut self) {
+        let mut honest = self.clone();
+        honest.pending.clear();
+        self.honest = Some(Box::new(honest));
+    }
+
+    /// Clears all faults. Writes that were falsely acknowledged become durable.
+    pub(crate) fn heal(&mut self) {
+        self.state = DiskState::Well;
+        self.takes = None;
+        self.rotten = false;
+        self.honest = None;
+    }
+
+    /// Deletes the entries from `first` onwards. If the log would then end before the snapshot,
+    /// discards the whole log, since the snapshot supersedes it.
+    pub(crate) fn lose_from(&mut self, first: Index) {
+        let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
+        if let Some(covered) = covered.filter(|&covered| first <= covered) {
+            return self.drop_log(covered);
+        }
+        let kept = first.previous().0.saturating_sub(self.origin.0);
+        self.log.truncate(kept as usize);
+    }
+
+    /// Discards the log. The next entry will have the index after `last`.
+    fn drop_log(&mut self, last: Index) {
+        self.log = Chunked::default();
+        self.origin = last;
+        self.compacted = last;
+    }
+
+    /// Discards the pending writes if they contain only log entries. Returns the index of the first
+    /// discarded entry and the IDs of the writes.
+    pub(crate) fn drop_unwritten_entries(&mut self) -> Option<(Index, Vec<WriteId>)> {
+        let first = self.pending.front()?.log?.first;
+        let plain = |write: &PendingWrite| {
+            write.hard_state.is_none() && write.snapshot.is_none() && write.compact.is_none()
+        };
+        if !self.pending.iter().all(plain) {
+            return None;
+        }
+        Some((
+            first,
+            self.pending.drain(..).map(|write| write.id).collect(),
+        ))
+    }
+
+    /// Repairs corruption by truncating the last entry, as if the damaged record marked the end of
+    /// the log. Returns that entry's index, or `None` if there is no entry after the snapshot.
+    pub(crate) fn cut_damage(&mut self) -> Option<Index> {
+        let covered = self.snapshot.as_ref().map(|snapshot| snapshot.last.index);
+        let damaged = self.entries().last()?.index;
+        if Some(damaged) <= covered {
+            return None;
+        }
+        self.lose_from(damaged);
+        self.rotten = false;
+        Some(damaged)
+    }
+
+    /// Completes the oldest pending write partially, persisting only its hard state and its first
+    /// `entries` entries. Incomplete records are discarded.
+    pub(crate) fn tear(&mut self, entries: usize, told: impl FnOnce(&PendingWrite)) {
+        let Some(whole) = self.pending.front_mut() else {
+            return;
+        };
+        whole.snapshot = None;
+        whole.compact = None;
+        whole.entries.truncate(entries);
+        whole.log = match (whole.log, whole.entries.last()) {
+            (Some(log), Some(last)) => Some(LogWrite {
+                last: last.index,
+                ..log
+            }),
+            _ => None,
+        };
+        self.finish(told);
+    }
+
+    /// Queues a write, delaying it if necessary so that writes complete in order.
+    pub(crate) fn begin(&mut self, mut write: PendingWrite) {
+        if let Some(before) = self.pending.back() {
+            write.done_at = write.done_at.max(before.done_at);
+        }
+        self.pending.push_back(write);
+    }
+
+    /// Makes the oldest pending write durable and returns it, with its entries moved into the log.
+    /// Calls `on_write` before anything changes.
+    pub(crate) fn finish(&mut self, told: impl FnOnce(&PendingWrite)) -> Option<PendingWrite> {
+        let mut write = self.pending.pop_front()?;
+        told(&write);
+        self.hard_state = write.hard_state.unwrap_or(self.hard_state);
+        match write.snapshot.as_deref() {
+            Some(SnapshotWrite::Taken(snapshot)) => self.snapshot = Some(Arc::clone(snapshot)),
+            Some(SnapshotWrite::Part {
+                snapshot,
+                offset,
+                data,
+                installs,
+            }) => self.receive(snapshot, *offset, data, *installs),
+            None => {}
+        }
+        self.compacted = write
+            .compact
+            .map_or(self.compacted, |to| to.max(self.compacted));
+        if let Some(log) = write.log {
+            let end = self.origin.0 + self.log.len() as u64;
+            // With rules disabled, the log may end before the snapshot. Restart it after the gap.
+            if self.log.is_empty() || end < log.first.previous().0 {
+                self.log = Chunked::default();
+                self.origin = log.first.previous();
+            }
+            let kept = log.first.previous().0.saturating_sub(self.origin.0);
+            self.log.truncate(kept as usize);
+            for entry in write.entries.drain(..) {
+                let next = self.origin.0 + self.log.len() as u64 + 1;
+                debug_assert_eq!(entry.index.0, next, "no gaps on disk");
+                self.log.push(entry);
+            }
+        }
+        Some(write)
+    }
+
+    fn receive(
+        &mut self,
+        snapshot: &Arc<Snapshot>,
+        offset: u64,
+        data: &[u8],
+        installs: Option<Install>,
+    ) {
+        let mut bytes = match self.partial.take() {
+            Some((other, bytes)) if other == *snapshot => bytes,
+            _ => Vec::new(),
+        };
+        bytes.truncate(offset as usize);
+        bytes.extend_from_slice(data);
+        let Some(install) = installs else {
+            self.partial = Some((Arc::clone(snapshot), bytes));
+            return;
+        };
+        self.snapshot = Some(Arc::clone(snapshot));
+        self.images.clear();
+        self.images.push((Arc::clone(snapshot), bytes.into()));
+        if install == Install::DropLog {
+            self.drop_log(snapshot.last.index);
+        }
+    }
+
+    /// Caps the latency of pending and future writes at `max_latency_us`.
+    pub(crate) fn hurry(&mut self, now: Time, most_us: u64) {
+        self.most_us = Some(most_us);
+        for write in &mut self.pending {
+            write.done_at = write.done_at.min(now.after_us(most_us));
+        }
+    }
+
+    /// Erases the disk.
+    pub(crate) fn wipe(&mut self) {
+        *self = Disk::default();
+    }
+
+    /// Simulates a crash by discarding pending writes. Returns whether the disk was lying, in which
+    /// case its falsely acknowledged writes are lost too.
+    pub(crate) fn lose_pending(&mut self) -> bool {
+        self.pending.clear();
+        let honest = self.honest.take();
+        let lied = honest.is_some();
+        if let Some(honest) = honest {
+            let (state, takes) = (self.state, self.takes);
+            *self = Disk {
+                state,
+                takes,
+                rotten: self.rotten,
+                most_us: self.most_us,
+                ..*honest
+            };
+            self.begin_to_lie();
+        }
+        lied
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use raftworks_core::{Configuration, Position, ServerId};
+
+    fn snapshot(index: u64) -> Arc<Snapshot> {
+        Arc::new(Snapshot {
+            last: Position {
+                term: Term(1),
+                index: Index(index),
+            },
+            configuration: Arc::new(Configuration::joining()),
+            taken_by: ServerId(1),
+            size_bytes: 1,
+            omitted: false,
+        })
+    }
+
+    /// A crash between taking a snapshot and persisting it restarts from the previous snapshot,
+    /// whose data must still exist.
+    #[test]
+    fn the_snapshot_that_a_restart_begins_with_is_kept() {
+        let mut disk = Disk::default();
+        let needs = |wanted: u64| move |other: &Snapshot| other.last.index == Index(wanted);
+        for index in [3, 6, 9] {
+            disk.keep_image(snapshot(index), vec![index as u8].into(), needs(index));
+            disk.begin(PendingWrite {
+                id: WriteId(index),
+                hard_state: None,
+                log: None,
+                snapshot: Some(Box::new(SnapshotWrite::Taken(snapshot(index)))),
+                compact: None,
+                done_at: Time(0),
+                entries: Vec::new(),
+                term: Term(1),
+                asked_in: 0,
+            });
+            if index < 9 {
+                disk.finish(|_| {});
+            }
+        }
+        disk.lose_pending();
+        let saved = disk.saved().snapshot.expect("a snapshot");
+        assert_eq!(saved.last.index, Index(6));
+        assert_eq!(disk.image(&saved).map(|image| image[0]), Some(6));
+        assert!(disk.image(&snapshot(3)).is_none(), "nobody needs it");
+    }
+}

@@ -1,0 +1,292 @@
+//! A simulated machine: a Raft server together with its disk, clock and state machine.
+
+use std::collections::BTreeMap;
+
+use std::sync::Arc;
+
+use raftworks_core::{
+    Configuration, Index, Members, Mode, Output, ReadId, Role, ServerId, Term, Time,
+};
+
+use crate::check::safety::{Followed, Seen};
+use crate::client::ClientId;
+use crate::node::clock::Clock;
+use crate::node::command::Outcome;
+use crate::node::disk::Disk;
+use crate::node::kv_store::Store;
+use crate::node::raft::{NodeInput, NodeReply, SimNode};
+use crate::rng::{Draw, Purpose};
+use crate::world::settings::{ClusterSettings, Pace};
+
+/// A client command that is waiting for its log entry to be applied.
+#[derive(Clone, Debug)]
+pub(crate) struct Waiting {
+    pub(crate) term: Term,
+    pub(crate) client: ClientId,
+    pub(crate) sequence: u64,
+    /// The command's result, once the entry has been applied.
+    pub(crate) outcome: Option<Outcome>,
+}
+
+/// A client read that the server has accepted but not yet served.
+#[derive(Clone, Debug)]
+pub(crate) struct Reading {
+    pub(crate) read: ReadId,
+    pub(crate) client: ClientId,
+    pub(crate) sequence: u64,
+    pub(crate) key: Arc<str>,
+}
+
+/// A simulated machine that runs one Raft server.
+#[derive(Clone, Debug)]
+pub struct Host {
+    pub(crate) id: ServerId,
+    pub(crate) up: bool,
+    pub(crate) paused: bool,
+    pub(crate) incarnation: u32,
+    pub(crate) node: SimNode,
+    pub(crate) disk: Disk,
+    pub(crate) store: Store,
+    pub(crate) waiting: BTreeMap<Index, Waiting>,
+    pub(crate) reading: Vec<Reading>,
+    /// The queue slots of messages that arrived while the server was paused, in arrival order.
+    pub(crate) backlog: Vec<u32>,
+    pub(crate) clock: Clock,
+    /// The processing delay per input. `busy_until` is the time at which all queued messages will
+    /// have been handled.
+    pub(crate) slow_us: u64,
+    pub(crate) busy_until: Time,
+    /// The state machine's latency. `applying` holds the completion time and last index of the work
+    /// in progress.
+    pub(crate) pace: Pace,
+    pub(crate) applying: Option<(Time, Index)>,
+    pub(crate) backup: Option<Box<Disk>>,
+    /// The server's commit index when it last crashed.
+    pub(crate) knew_committed: Index,
+}
+
+impl Host {
+    /// Creates a running host without faults.
+    pub(crate) fn new(id: ServerId, node: SimNode, disk: Disk) -> Host {
+        Host {
+            id,
+            up: true,
+            paused: false,
+            incarnation: 0,
+            node,
+            disk,
+            store: Store::default(),
+            waiting: BTreeMap::new(),
+            reading: Vec::new(),
+            backlog: Vec::new(),
+            clock: Clock::default(),
+            slow_us: 0,
+            busy_until: Time(0),
+            pace: Pace::default(),
+            applying: None,
+            backup: None,
+            knew_committed: Index(0),
+        }
+    }
+
+    /// Returns the server's ID.
+    pub fn id(&self) -> ServerId {
+        self.id
+    }
+
+    /// Returns whether the host is up. A crashed host retains only the contents of its disk.
+    pub fn is_up(&self) -> bool {
+        self.up
+    }
+
+    /// Returns whether the host is paused.
+    pub fn is_paused(&self) -> bool {
+        self.paused
+    }
+
+    /// Returns the number of times that the host has restarted.
+    pub fn incarnation(&self) -> u32 {
+        self.incarnation
+    }
+
+    /// Returns the Raft node. While the host is down, the node has the state that a restart
+    /// would recover from the disk.
+    pub fn node(&self) -> &SimNode {
+        &self.node
+    }
+
+    /// Passes `input` to the node, converting the virtual time `now` to the host's clock.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub(crate) fn step(&mut self, now: Time, input: NodeInput) -> NodeReply {
+        self.node.step(self.clock.shows(now), input)
+    }
+
+    /// Returns the server's commit index or, if the host is down, its commit index at the time of
+    /// the crash.
+    pub fn committed(&self) -> Index {
+        if self.up {
+            self.node.commit_index()
+        } else {
+            self.knew_committed
+        }
+    }
+
+    /// Returns the state machine.
+    pub fn store(&self) -> &Store {
+        &self.store
+    }
+
+    /// Returns the disk.
+    pub fn disk(&self) -> &Disk {
+        &self.disk
+    }
+
+    /// Returns whether the host is up and its server considers itself leader.
+    pub fn leads(&self) -> bool {
+        self.up && self.node.role() == Role::Leader
+    }
+
+    /// Returns the server's observable state, for the property checker.
+    pub(crate) fn seen(&self) -> Seen {
+        let server = &self.node;
+        Seen {
+            term: server.term(),
+            voted_for: server.voted_for(),
+            role: server.role(),
+            commit: server.commit_index(),
+            applied: server.last_applied(),
+            last: server.log().last().index,
+            configuration: server.configuration_index(),
+        }
+    }
+
+    /// Returns the leader's replication progress for each follower.
+    pub(crate) fn followed(&self) -> impl Iterator<Item = Followed> + '_ {
+        self.node.followers().map(|progress| Followed {
+            id: progress.id,
+            match_index: progress.match_index,
+            next_index: progress.next_index,
+            regressed: progress.mode == Mode::Regressed,
+        })
+    }
+
+    /// Returns the local clock.
+    pub fn clock(&self) -> &Clock {
+        &self.clock
+    }
+
+    /// Returns the processing delay per input in microseconds, which is normally 0.
+    pub fn slow_us(&self) -> u64 {
+        self.slow_us
+    }
+
+    /// Returns whether a backup of the disk exists.
+    pub fn has_backup(&self) -> bool {
+        self.backup.is_some()
+    }
+
+    /// Returns the server's next deadline in virtual time, assuming that its clock keeps its
+    /// current rate.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub fn deadline(&self) -> Option<Time> {
+        let at = self.node.deadline()?;
+        Some(self.clock.when(at)?.after_us(self.slow_us))
+    }
+
+    /// Sets the state machine's latency. Work in progress keeps its completion time.
+    pub(crate) fn set_pace(&mut self, now: Time, pace: Pace) {
+        self.pace = pace;
+        if self.applying.is_none() {
+            self.apply_up_to(now, self.node.last_applied());
+        }
+    }
+
+    /// Lets the server apply entries up to `last`, or without limit if applying takes no time.
+    pub(crate) fn apply_up_to(&mut self, now: Time, last: Index) {
+        let quick = self.pace == Pace::default();
+        let limit = if quick { Index(u64::MAX) } else { last };
+        self.step(now, NodeInput::ApplyUpTo(limit));
+    }
+
+    /// Starts on the next entry or snapshot if the state machine is idle. Returns whether that work
+    /// takes no time, in which case the server must be polled again.
+    pub(crate) fn begin_to_apply(&mut self, now: Time) -> bool {
+        if self.pace == Pace::default() || self.applying.is_some() {
+            return false;
+        }
+        let (last, takes_us) = match self.node.next_to_apply() {
+            Some(Output::Restore(snapshot)) => (snapshot.last.index, self.pace.load_us),
+            Some(Output::Apply { last, .. }) if self.pace.apply_us == 0 => (last, 0),
+            Some(Output::Apply { first, .. }) => (first, self.pace.apply_us),
+            _ => return false,
+        };
+        if takes_us == 0 {
+            self.step(now, NodeInput::ApplyUpTo(last));
+            return true;
+        }
+        self.applying = Some((now.after_us(takes_us), last));
+        false
+    }
+
+    /// Returns the host's next timer: a disk write completion, or a deadline of the server or its
+    /// state machine.
+    pub(crate) fn next_due(&self) -> Option<(Time, Due)> {
+        if !self.up || self.paused {
+            return None;
+        }
+        let write = self.disk.next_done_at();
+        let write = write.map(|at| (at.after_us(self.slow_us), Due::Write));
+        let deadline = match (self.deadline(), self.applying) {
+            (Some(at), Some((done_at, _))) => Some(at.min(done_at)),
+            (at, applying) => at.or(applying.map(|(done_at, _)| done_at)),
+        };
+        let deadline = deadline.map(|at| (at, Due::Deadline));
+        match (write, deadline) {
+            (Some(write), Some(deadline)) => Some(write.min(deadline)),
+            (write, deadline) => write.or(deadline),
+        }
+    }
+}
+
+/// The kind of a host's timer. Simultaneous timers fire in declaration order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Due {
+    Write,
+    Deadline,
+}
+
+/// Starts the node of server `id` from the contents of `disk`, at time `now` on its own clock.
+pub(crate) fn start_node(
+    settings: &ClusterSettings,
+    id: ServerId,
+    incarnation: u32,
+    disk: &Disk,
+    draw: Draw,
+    now: Time,
+) -> SimNode {
+    let seed = draw.bits(Purpose::ServerSeed, [id.0, u64::from(incarnation), 0, 0]);
+    let configuration = configuration_of(settings, id);
+    let config = settings.config_of(id);
+    SimNode::start(config, configuration, disk.saved(), seed, now)
+}
+
+/// Returns the configuration that a server starts with. It has no members if the server joins
+/// later.
+pub(crate) fn configuration_of(settings: &ClusterSettings, id: ServerId) -> Configuration {
+    let members = members_of(settings);
+    if members.contains(id) {
+        Configuration::from(members)
+    } else {
+        Configuration::joining()
+    }
+}
+
+/// Returns the cluster's initial members.
+pub(crate) fn members_of(settings: &ClusterSettings) -> Members {
+    let everybody = || Members::new((1..=settings.servers).map(ServerId).collect());
+    let members = match &settings.members {
+        Some(members) => members.build(),
+        None => everybody(),
+    };
+    members.expect("scenarios are checked: members make a configuration")
+}

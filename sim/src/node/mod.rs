@@ -1,0 +1,17 @@
+//! A simulated server: the Raft node and the machine that it runs on.
+//!
+//! - [`host`]: the machine, which owns a node, a disk, a clock and a state machine.
+//! - [`raft`]: the node, which wraps the core's `Server` behind a read-only interface.
+//! - [`disk`] and [`clock`]: durable storage with pending writes, and local time.
+//! - [`kv_store`] and [`command`]: the replicated state machine and its commands.
+//! - `driver`: passes inputs to a node and performs the I/O that it requests.
+//! - `request_handler`: serves client requests.
+
+pub mod clock;
+pub mod command;
+pub mod disk;
+mod driver;
+pub mod host;
+pub mod kv_store;
+pub mod raft;
+mod request_handler;

@@ -1,0 +1,16 @@
+//! Recording, seeking and reproducing runs.
+//!
+//! - [`run`]: a seekable run, with its checkpoints and the user's actions.
+//! - [`event_index`]: a compact summary of every event.
+//! - [`commit_metrics`]: commit latency and availability, recorded with the event index.
+//! - [`digest`] and `event_hash`: the hash that identifies a run, and each event's part in it.
+//! - [`export`]: saves a run as a scenario file or a Rust test.
+//! - [`chunked_vec`]: a vector with cheap clones, which keeps checkpoints small.
+
+pub mod chunked_vec;
+pub mod commit_metrics;
+pub mod digest;
+pub(crate) mod event_hash;
+pub mod event_index;
+pub mod export;
+pub mod run;

@@ -1,0 +1,138 @@
+//! Keyed (counter-based) random number generation.
+//!
+//! A conventional RNG is a stream, so one extra call shifts every later value. Here, each value is
+//! a pure function of the seed, a purpose and a key. For example, the latency of the third
+//! `AppendEntries` from server 2 to server 5 in term 4 does not depend on anything else in the run.
+//! A user action, a scenario edit or a shrinking step therefore changes only the events that it
+//! causes.
+
+pub(crate) mod lognormal;
+
+use crate::replay::digest::{finish, mix};
+use crate::rng::lognormal::KnownCurve;
+use crate::world::settings::{Distribution, Span};
+
+/// Domain separator for random values. The discriminants are inputs to the hash, so never change or
+/// reuse one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[repr(u64)]
+pub(crate) enum Purpose {
+    ServerSeed = 1,
+    Latency = 2,
+    Loss = 3,
+    Duplication = 4,
+    DiskLatency = 5,
+    ClientPause = 6,
+    ClientChoice = 7,
+    /// Extra random delay on top of a link's latency.
+    Jitter = 30,
+    Straggler = 31,
+    StragglerLatency = 32,
+    Corruption = 33,
+    /// Choice of the message to drop when a link exceeds its capacity.
+    Victim = 34,
+    /// Portion of a torn write that survives a crash.
+    Torn = 35,
+    /// Choice of the quorum to heal in the recovery phase, and of the other servers' faults.
+    Core = 40,
+    /// Scenario generation by the fuzzer.
+    Swarm = 41,
+    /// Random choices of processes that are colocated with the servers.
+    Beside = 42,
+}
+
+/// A stateless RNG that derives every value from the run's seed and a key.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Draw(pub(crate) u64);
+
+/// Denominator for probabilities, which are given in parts per million.
+pub(crate) const MILLION: u32 = 1_000_000;
+
+impl Draw {
+    /// Returns 64 random bits for `purpose` and `key`.
+    pub(crate) fn bits(self, purpose: Purpose, key: [u64; 4]) -> u64 {
+        let start = mix(self.0 ^ 0x243F_6A88_85A3_08D3, purpose as u64);
+        finish(key.iter().fold(start, |bits, &part| mix(bits, part)))
+    }
+
+    /// Returns a uniformly distributed number in `low..=high`. The range may span at most 2^32
+    /// values.
+    pub(crate) fn between(self, purpose: Purpose, key: [u64; 4], low: u64, high: u64) -> u64 {
+        debug_assert!(low <= high, "a range runs upwards");
+        if low == high {
+            return low;
+        }
+        let bits = self.bits(purpose, key);
+        let span = high - low + 1;
+        debug_assert!(span <= 1 << 32, "spans are at most an hour of microseconds");
+        low + (((bits >> 32) * span) >> 32)
+    }
+
+    /// Samples a delay in microseconds. `cache` holds the most recent log-normal parameters.
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
+    pub(crate) fn span(
+        self,
+        purpose: Purpose,
+        key: [u64; 4],
+        span: Span,
+        curve: &mut KnownCurve,
+    ) -> u64 {
+        match span.shape {
+            Distribution::Uniform => self.between(purpose, key, span.min_us, span.max_us),
+            Distribution::LogNormal => curve.of(span).draw(self.bits(purpose, key)),
+        }
+    }
+
+    /// Returns `true` with a probability of `per_million` parts per million.
+    pub(crate) fn chance(self, purpose: Purpose, key: [u64; 4], per_million: u32) -> bool {
+        if per_million == 0 {
+            return false;
+        }
+        let roll = ((self.bits(purpose, key) >> 32) * u64::from(MILLION)) >> 32;
+        roll < u64::from(per_million)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn draws_are_the_same_for_ever() {
+        // Shared links must keep replaying the same run, so these values must never change.
+        let draw = Draw(42);
+        let bits = [
+            draw.bits(Purpose::Latency, [1, 2, 3, 4]),
+            draw.bits(Purpose::Latency, [1, 2, 3, 5]),
+            draw.bits(Purpose::Loss, [1, 2, 3, 4]),
+        ];
+        assert_eq!(bits, GOLDEN, "{bits:#x?}");
+    }
+
+    const GOLDEN: [u64; 3] = [
+        0xab48_2d1f_badf_c733,
+        0xe6ce_55a2_bb43_7965,
+        0x0089_bad1_01e9_1118,
+    ];
+
+    #[test]
+    fn chances_are_about_right() {
+        let draw = Draw(7);
+        let hits = (0..100_000)
+            .filter(|&n| draw.chance(Purpose::Loss, [n, 0, 0, 0], 20_000))
+            .count();
+        assert!((1_800..2_200).contains(&hits), "{hits}");
+        assert!(!draw.chance(Purpose::Loss, [1, 0, 0, 0], 0));
+        assert!((0..1000).all(|n| draw.chance(Purpose::Loss, [n, 0, 0, 0], MILLION)));
+    }
+
+    #[test]
+    fn ranges_are_inclusive_and_even() {
+        let mut seen = [0_u32; 6];
+        for n in 0..6_000 {
+            let value = Draw(3).between(Purpose::Latency, [n, 0, 0, 0], 10, 15);
+            seen[value as usize - 10] += 1;
+        }
+        assert!(seen.iter().all(|&n| (850..1_150).contains(&n)), "{seen:?}");
+    }
+}

@@ -1,0 +1,366 @@
+//! Keyword tables of the scenario language, shared by the parser and the printer.
+
+use super::{Happening, HowOften, Topic};
+use crate::client::ReadMode;
+use crate::client::workload::Spread;
+use crate::net::message::MessageKind;
+use crate::world::action::{Action, Selector};
+use crate::world::event::Reply;
+use crate::world::settings::Limit;
+use raftworks_core::Index;
+
+/// Trigger keywords. `commit` and `apply` may be followed by a log index.
+pub(super) const HAPPENINGS: [(&str, Happening); 26] = [
+    ("election", Happening::Election),
+    ("split-vote", Happening::SplitVote),
+    ("vote", Happening::Vote),
+    ("vote-refused", Happening::VoteRefused),
+    ("leader", Happening::Leader),
+    ("step-down", Happening::StepDown),
+    ("append-refused", Happening::AppendRefused),
+    ("truncate", Happening::Truncate),
+    ("commit", Happening::Commit(Index(0))),
+    ("commit-withheld", Happening::CommitWithheld),
+    ("apply", Happening::Apply(Index(0))),
+    ("redirect", Happening::Redirect),
+    ("reply", Happening::Reply(None)),
+    ("give-up", Happening::GiveUp),
+    ("retry", Happening::Retry),
+    ("pre-vote", Happening::PreVote),
+    ("pre-vote-refused", Happening::PreVoteRefused),
+    ("configuration", Happening::Configuration),
+    ("fall-back", Happening::FallBack),
+    ("caught-up", Happening::CaughtUp),
+    ("transfer", Happening::Transfer),
+    ("snapshot", Happening::Snapshot),
+    ("install", Happening::Install),
+    ("read-refused", Happening::ReadRefused),
+    ("write-refused", Happening::WriteRefused),
+    ("regressed", Happening::Regressed),
+];
+
+/// Kinds of reply that may follow the `reply` trigger.
+pub(super) const REPLIES: [(&str, Reply); 3] = [
+    ("done", Reply::Done),
+    ("unequal", Reply::Unequal),
+    ("value", Reply::Value),
+];
+
+/// Message kinds.
+pub(super) const KINDS: [(&str, MessageKind); 15] = [
+    ("vote-request", MessageKind::RequestVote),
+    ("vote-reply", MessageKind::RequestVoteReply),
+    ("append", MessageKind::AppendEntries),
+    ("append-reply", MessageKind::AppendEntriesReply),
+    ("pre-vote-request", MessageKind::RequestPreVote),
+    ("pre-vote-reply", MessageKind::RequestPreVoteReply),
+    ("snapshot-part", MessageKind::InstallSnapshot),
+    ("snapshot-reply", MessageKind::InstallSnapshotReply),
+    ("timeout-now", MessageKind::TimeoutNow),
+    ("read-index", MessageKind::ReadIndex),
+    ("read-index-reply", MessageKind::ReadIndexReply),
+    ("request", MessageKind::Request),
+    ("response", MessageKind::Response),
+    ("key-request", MessageKind::KeyRequest),
+    ("key-reply", MessageKind::KeyReply),
+];
+
+/// Keywords that start an action.
+pub(crate) const VERBS: [&str; 53] = [
+    "crash",
+    "restart",
+    "pause",
+    "resume",
+    "timeout",
+    "cut",
+    "restore",
+    "set",
+    "partition",
+    "isolate",
+    "heal",
+    "write",
+    "drop",
+    "duplicate",
+    "hold",
+    "release",
+    "read",
+    "cas",
+    "abandon",
+    "transfer",
+    "add",
+    "remove",
+    "reconfigure",
+    "leave",
+    "quorums",
+    "snapshot",
+    "wipe",
+    "readmit",
+    "switch",
+    "settle",
+    "clog",
+    "unclog",
+    "flap",
+    "bridge",
+    "ring",
+    "chain",
+    "delay",
+    "deliver",
+    "slow",
+    "backup",
+    "rollback",
+    "disk",
+    "clock",
+    "take-over",
+    "campaign",
+    "force",
+    "tap",
+    "replay",
+    "redirect",
+    "alter",
+    "forge",
+    "steal-keys",
+    "renew-keys",
+];
+
+/// Returns the index of the action's keyword in [`VERBS`].
+pub(crate) fn verb_place(action: &Action) -> usize {
+    let verb = action.verb();
+    let place = VERBS.iter().position(|known| *known == verb);
+    debug_assert!(place.is_some(), "every action begins with one of them");
+    place.unwrap_or_default()
+}
+
+/// Keywords that start a [`Fault`](crate::fault::Fault). `crash` also does if it specifies which
+/// writes survive.
+pub(super) const FAULT_VERBS: [&str; 13] = [
+    "clog", "unclog", "flap", "bridge", "ring", "chain", "delay", "deliver", "slow", "backup",
+    "rollback", "disk", "clock",
+];
+
+/// Disk faults.
+pub(super) const DISK_WORDS: [(&str, u8); 8] = [
+    ("takes", 0),
+    ("stuck", 1),
+    ("full", 2),
+    ("failing", 3),
+    ("lying", 4),
+    ("rotten", 5),
+    ("loses", 6),
+    ("well", 7),
+];
+
+/// Clock faults.
+pub(super) const CLOCK_WORDS: [(&str, u8); 4] =
+    [("rate", 0), ("ahead", 1), ("back", 2), ("right", 3)];
+
+/// Raft options.
+pub(super) const OPTIONS: [&str; 18] = [
+    "pre-vote",
+    "check-quorum",
+    "check-disk",
+    "stickiness",
+    "catch-up",
+    "lease",
+    "backoff",
+    "batch",
+    "window",
+    "snapshots",
+    "trailing",
+    "chunk",
+    "priority",
+    "read-timeout",
+    "apply",
+    "load",
+    "limit",
+    "protection",
+];
+
+/// Settings that can be overridden per server.
+pub(super) const OWN: [&str; 9] = [
+    "election-timeout",
+    "heartbeat",
+    "pre-vote",
+    "check-quorum",
+    "stickiness",
+    "campaign",
+    "apply",
+    "load",
+    "rule",
+];
+
+/// Resource limits that `option limit` can set.
+pub(super) const LIMITS: [(&str, Limit); 11] = [
+    ("command-bytes", Limit::CommandBytes),
+    ("message-bytes", Limit::MessageBytes),
+    ("flight-bytes", Limit::FlightBytes),
+    ("uncommitted-entries", Limit::UncommittedEntries),
+    ("uncommitted-bytes", Limit::UncommittedBytes),
+    ("log-entries", Limit::LogEntries),
+    ("reads", Limit::Reads),
+    ("snapshots", Limit::Snapshots),
+    ("snapshot-bytes", Limit::SnapshotBytes),
+    ("snapshot-parts", Limit::SnapshotParts),
+    ("messages-per-second", Limit::MessagesPerSecond),
+];
+
+/// Read modes.
+pub(super) const READ_MODES: [(&str, ReadMode); 4] = [
+    ("index", ReadMode::Index),
+    ("lease", ReadMode::Lease),
+    ("stale", ReadMode::Stale),
+    ("log", ReadMode::Log),
+];
+
+/// Link properties, in canonical order.
+pub(super) const LINK_WORDS: [(&str, u8); 8] = [
+    ("latency", 0),
+    ("loss", 1),
+    ("duplicate", 2),
+    ("corrupt", 3),
+    ("jitter", 4),
+    ("stragglers", 5),
+    ("bandwidth", 6),
+    ("capacity", 7),
+];
+
+/// Key distributions of a client workload.
+pub(super) const SPREADS: [(&str, Spread); 3] = [
+    ("uniform", Spread::Uniform),
+    ("zipf", Spread::Zipf),
+    ("hot", Spread::Hot),
+];
+
+/// Clauses of a `client` line, in canonical order.
+pub(super) const CLIENT_WORDS: [&str; 11] = [
+    "pause",
+    "every",
+    "outstanding",
+    "timeout",
+    "near",
+    "keys",
+    "reads",
+    "cas",
+    "retry",
+    "duplicate",
+    "abandon",
+];
+
+/// Keyword for an absent value.
+pub(super) const NOTHING: &str = "nothing";
+
+/// Keywords that start a directive other than an action.
+pub(super) const ORDERS: [&str; 5] = ["say", "ask", "remember", "invite", "name"];
+
+/// Caption topics.
+pub(super) const TOPICS: [(&str, Topic); 9] = [
+    ("writes", Topic::Writes),
+    ("messages", Topic::Messages),
+    ("patience", Topic::Patience),
+    ("votes", Topic::Votes),
+    ("terms", Topic::Terms),
+    ("logs", Topic::Logs),
+    ("values", Topic::Values),
+    ("links", Topic::Links),
+    ("members", Topic::Members),
+];
+
+/// Keywords that start a line.
+pub(super) const STATEMENTS: [&str; 24] = [
+    "title",
+    "about",
+    "servers",
+    "server",
+    "seed",
+    "until",
+    "election-timeout",
+    "heartbeat",
+    "latency",
+    "loss",
+    "duplicate",
+    "disk",
+    "application",
+    "client",
+    "log",
+    "link",
+    "members",
+    "option",
+    "rule",
+    "at",
+    "when",
+    "then",
+    "expect",
+    "in",
+];
+
+/// Statements that may appear at most once.
+pub(super) const SINGLE: [&str; 13] = [
+    "title",
+    "about",
+    "servers",
+    "seed",
+    "until",
+    "election-timeout",
+    "heartbeat",
+    "latency",
+    "loss",
+    "duplicate",
+    "disk",
+    "application",
+    "members",
+];
+
+/// Keywords that start a condition other than `key=value`.
+pub(super) const CONDITIONS: [&str; 8] = [
+    "leader",
+    "commit",
+    "log",
+    "term",
+    "converged",
+    "voters",
+    "joint",
+    "answer",
+];
+
+/// Selector keywords. These cannot be used as names.
+pub(super) static SELECTORS: [(&str, Selector); 16] = [
+    ("leader", Selector::Leader),
+    ("follower", Selector::Follower),
+    ("followers", Selector::Followers),
+    ("candidates", Selector::Candidates),
+    ("up", Selector::Up),
+    ("down", Selector::Down),
+    ("paused", Selector::Paused),
+    ("all", Selector::All),
+    ("rest", Selector::Rest),
+    ("voters", Selector::Voters),
+    ("learners", Selector::Learners),
+    ("witnesses", Selector::Witnesses),
+    ("majority", Selector::Majority),
+    ("minority", Selector::Minority),
+    ("newest", Selector::Newest),
+    ("oldest", Selector::Oldest),
+];
+
+/// Other keywords that cannot be used as names, because they may appear in the same position.
+pub(super) const RESERVED: [&str; 17] = [
+    "by", "at", "from", "to", "on", "as", "in", "after", "any", "every", "exactly", "of", "term",
+    "server", "client", "with", "without",
+];
+
+/// Comparisons for event counts.
+pub(super) const COUNTS: [(&str, HowOften); 3] = [
+    ("exactly", HowOften::Exactly),
+    ("at-least", HowOften::AtLeast),
+    ("at-most", HowOften::AtMost),
+];
+
+/// Returns the keyword for a message kind.
+pub(crate) fn kind_word(kind: MessageKind) -> &'static str {
+    word_for(&KINDS, &kind)
+}
+
+/// Returns the keyword for `value` in the table `words`, or `?` if it has none.
+pub(super) fn word_for<T: PartialEq>(words: &[(&'static str, T)], value: &T) -> &'static str {
+    let known = words.iter().find(|(_, other)| other == value);
+    known.map_or("?", |(word, _)| word)
+}

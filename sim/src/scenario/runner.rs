@@ -1,0 +1,200 @@
+//! Execution of a scenario's script: timed actions, captions and invitations.
+//!
+//! An [`Invitation`] asks the user to perform an action. If the user performs an equivalent one, it
+//! replaces the scripted step. Otherwise the scenario performs the action itself.
+
+use std::sync::Arc;
+
+use raftworks_core::{ServerId, Time};
+
+use crate::node::host::Host;
+use crate::scenario::{Order, Question, Topic};
+use crate::world::World;
+use crate::world::action::{Action, Author, Selector};
+use crate::world::event::EventKind;
+
+/// The narration that a scenario is currently displaying.
+#[derive(Clone, Debug)]
+pub struct Caption {
+    /// The text to display.
+    pub text: Arc<str>,
+    /// The topic to highlight in the cluster view, if any.
+    pub about: Option<Topic>,
+    /// The quiz question that this caption asks, if any.
+    pub question: Option<Arc<Question>>,
+    /// Asks the user to predict a server. The correct answers are the servers that this selector
+    /// matches when the next caption appears.
+    pub bet: Option<Selector>,
+    /// The correct answers to the previous caption's prediction, if it asked for one.
+    pub winners: Vec<ServerId>,
+    /// Whether this caption states a key takeaway.
+    pub remember: bool,
+    /// The caption's position among those shown so far, starting at 1.
+    pub number: u32,
+    /// The time at which the caption appeared.
+    pub time: Time,
+}
+
+/// An action that the scenario asks the user to perform.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Invitation {
+    /// The action, as written in the scenario.
+    pub action: Action,
+    /// The servers that the user can choose from with [`Action::with_target`]. Empty if the action
+    /// has no target.
+    pub servers: Vec<ServerId>,
+}
+
+impl World {
+    /// Returns the current caption, if any.
+    pub fn caption(&self) -> Option<&Caption> {
+        self.caption.as_ref()
+    }
+
+    /// Returns whether the scenario has steps remaining.
+    pub fn has_script(&self) -> bool {
+        !self.script.is_over()
+    }
+
+    /// Returns the pending invitation if it is due next and can be performed.
+    ///
+    /// An interactive player should pause here. Stepping further makes the scenario perform the
+    /// action itself.
+    pub fn invitation(&self) -> Option<Invitation> {
+        let action = self.script.invited()?;
+        let due = self.script.next_time()?.max(self.now);
+        if self.next_time() != Some(due) {
+            return None;
+        }
+        let servers = self.choices(action);
+        let possible = match action.target() {
+            Some(_) => !servers.is_empty(),
+            None => self.can_do(action),
+        };
+        possible.then(|| Invitation {
+            action: action.clone(),
+            servers,
+        })
+    }
+
+    /// Returns whether `action` fulfills the pending invitation.
+    ///
+    /// It must be of the same kind, target one of the invited servers and have an effect. Details
+    /// such as the value written may differ.
+    pub fn invites(&self, action: &Action) -> bool {
+        let Some(wanted) = self.script.invited() else {
+            return false;
+        };
+        wanted.verb() == action.verb() && self.is_as_good(wanted, action) && self.can_do(action)
+    }
+
+    /// Returns the index and due time of the scenario step that `action` would replace.
+    pub(crate) fn line_left_out_for(&self, action: &Action) -> Option<(usize, Time)> {
+        let (due, place) = self.script.next()?;
+        self.invites(action).then_some((place, due))
+    }
+
+    fn is_as_good(&self, wanted: &Action, action: &Action) -> bool {
+        if let Some(who) = wanted.target() {
+            let chosen = action.target().map_or_else(
+                || vec![self.clients[0].leader_hint],
+                |chosen| self.resolve(&chosen),
+            );
+            return matches!(chosen[..], [one] if self.resolve(&who).contains(&one));
+        }
+        match (wanted, action) {
+            (Action::Switch(wanted), Action::Switch(setting)) => wanted == setting,
+            (Action::Change { change: wanted, .. }, Action::Change { change, .. }) => {
+                wanted == change
+            }
+            _ => {
+                let groups = |action: &Action| {
+                    let mut groups = self.resolve_action(action).unwrap_or_default();
+                    // The order of a partition's groups is irrelevant.
+                    if matches!(action, Action::Partition(_)) {
+                        groups.sort_unstable();
+                    }
+                    groups
+                };
+                let wanted = groups(wanted);
+                wanted.is_empty() || wanted == groups(action)
+            }
+        }
+    }
+
+    /// Returns the action that the scenario performs if the user does not. If there is a choice of
+    /// servers, it targets the first.
+    pub(super) fn own_choice(&self, action: Action) -> Action {
+        match self.choices(&action)[..] {
+            [first, _, ..] => action.aimed_at(first),
+            _ => action,
+        }
+    }
+
+    /// Returns the selected servers on which the action would have an effect.
+    fn choices(&self, action: &Action) -> Vec<ServerId> {
+        let mut servers = action.target().map_or(Vec::new(), |who| self.resolve(&who));
+        servers.retain(|&server| self.can_do(&action.clone().aimed_at(server)));
+        servers
+    }
+
+    /// Returns whether the action would have an effect. Tries it on a clone of the world, to avoid
+    /// duplicating each action's preconditions.
+    fn can_do(&self, action: &Action) -> bool {
+        let mut tried = self.clone();
+        tried.perform_action(action.clone(), Author::Reader);
+        matches!(tried.event.kind, EventKind::Acted { skipped: None, .. })
+    }
+
+    /// Runs the scenario's next due step, which is one action or one caption.
+    pub(crate) fn go_on_with_script(&mut self) {
+        self.give_names();
+        self.event.kind = EventKind::Narrated;
+        match self.script.take_due(self.now) {
+            Some(Order::Act(action)) => self.perform_action(action, Author::Scenario),
+            Some(Order::Invite(action)) => {
+                let action = self.own_choice(action);
+                self.perform_action(action, Author::Scenario);
+            }
+            Some(Order::Say { text, about, bet }) => {
+                self.tell(text, |caption| (caption.about, caption.bet) = (about, bet));
+            }
+            Some(Order::Ask(question)) => self.tell(Arc::clone(&question.text), |caption| {
+                caption.about = question.about;
+                caption.question = Some(question);
+            }),
+            Some(Order::Remember(text)) => self.tell(text, |caption| caption.remember = true),
+            Some(Order::Name { .. }) | None => {}
+        }
+    }
+
+    /// Binds the server names that are due. They are resolved against the state after the previous
+    /// event, so binding needs no event of its own.
+    pub(crate) fn give_names(&mut self) {
+        while let Some((who, name)) = self.script.take_name(self.now) {
+            let servers = self.resolve(&who);
+            self.script.set_name(name, servers);
+        }
+    }
+
+    fn tell(&mut self, text: Arc<str>, with: impl FnOnce(&mut Caption)) {
+        let bet = self.caption.take().and_then(|caption| caption.bet);
+        // The user cannot pick a server that is down.
+        let is_up = |id: &ServerId| self.host(*id).is_some_and(Host::is_up);
+        let mut winners = bet.map_or(Vec::new(), |who| self.resolve(&who));
+        winners.retain(is_up);
+        self.captions += 1;
+        let mut caption = Caption {
+            text,
+            about: None,
+            question: None,
+            bet: None,
+            winners,
+            remember: false,
+            number: self.captions,
+            time: self.now,
+        };
+        with(&mut caption);
+        self.caption = Some(caption);
+    }
+}

@@ -1,0 +1,364 @@
+//! Line-oriented recursive-descent parser for the scenario language.
+//!
+//! This module contains the entry points and parses the cluster settings. Each line is parsed
+//! independently and yields at most one syntax error, with its position and the expected input.
+//! References between lines are validated afterwards.
+
+mod action;
+mod attack;
+mod client;
+mod expect;
+mod fault;
+mod option;
+mod step;
+mod translation;
+mod value;
+
+use std::borrow::Cow;
+
+use raftworks_core::{ServerId, Term};
+
+use self::action::{action, ends, link_change, server};
+use self::client::client;
+use self::expect::expectation;
+use self::option::{heartbeat, members, option, own, rule};
+use self::step::step;
+use self::translation::{told_by, translation};
+use self::value::{number, percentage, span, spread, time, words};
+use super::error::ParseError;
+use super::expected_input::{Expected, Limit, Thing};
+use super::keywords::{SINGLE, STATEMENTS};
+use super::lexer::Line;
+use super::validate::{Mention, Mentioned, check};
+use super::{InitialLink, Scenario};
+use crate::replay::run::RunAction;
+use crate::world::action::Action;
+use crate::world::settings::{ClusterSettings, InitialLog, MAX_SERVERS};
+
+pub use self::value::parse_time;
+
+/// Maximum size of the input text, in bytes.
+pub const MAX_TEXT_BYTES: usize = 64 * 1024;
+const MAX_STEPS: usize = 2_000;
+const MAX_EXPECTATIONS: usize = 200;
+const MAX_CLIENTS: usize = 32;
+const MAX_LOG_ENTRIES: usize = 1_000;
+
+type Parsed<T> = Result<T, ParseError>;
+
+/// Maximum number of errors reported for one input.
+const MAX_ERRORS: usize = 100;
+
+impl Scenario {
+    /// Parses a scenario.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first error found. Use [`Scenario::check`] to get all of them.
+    pub fn parse(text: &str) -> Parsed<Scenario> {
+        let (scenario, errors) = read(text, 1);
+        match errors.into_iter().next() {
+            Some(error) => Err(error),
+            None => Ok(scenario),
+        }
+    }
+
+    /// Returns up to 100 errors in `text`, ordered by position, with at most one syntax error per
+    /// line. The result is empty if the scenario is valid.
+    pub fn check(text: &str) -> Vec<ParseError> {
+        read(text, MAX_ERRORS).1
+    }
+}
+
+/// Parses as much of `text` as possible, stopping after `max_errors` errors.
+fn read(text: &str, most_errors: usize) -> (Scenario, Vec<ParseError>) {
+    let mut scenario = Scenario::default();
+    if let Err(error) = bounded(text) {
+        return (scenario, vec![error]);
+    }
+    let mut given: Vec<&str> = Vec::new();
+    let mut mentions = Vec::new();
+    let mut errors = Vec::new();
+    let mut unread = Vec::new();
+    // Translatable strings of the preceding statement, or `None` if it failed to parse.
+    let mut told = Some(Vec::new());
+    for (text, number) in lines(text).zip(1_u32..) {
+        let line = Line::new(number, text).and_then(|mut line| {
+            if !line.is_done() {
+                once(&line, &mut given)?;
+                match line.first_word() {
+                    Some("in") => translation(&mut scenario, &mut line, told.as_deref())?,
+                    word => {
+                        statement(&mut scenario, &mut line)?;
+                        told = Some(told_by(word.unwrap_or_default(), &scenario));
+                    }
+                }
+                line.need_end()?;
+            }
+            Ok(line)
+        });
+        match line {
+            Ok(line) => mentions.extend(line.into_mentions()),
+            Err(error) => {
+                errors.push(error);
+                told = None;
+                unread.extend(text.split_whitespace().next());
+                mentions.extend(name_in(number, text));
+            }
+        }
+        if errors.len() >= most_errors {
+            return (scenario, errors);
+        }
+    }
+    errors.extend(check(&scenario, &mentions, &unread));
+    errors.truncate(most_errors);
+    errors.sort_by_key(|error| (error.line, error.column));
+    (scenario, errors)
+}
+
+/// Splits `text` into lines, ignoring a leading byte order mark.
+pub(super) fn lines(text: &str) -> std::str::Lines<'_> {
+    text.strip_prefix('\u{feff}').unwrap_or(text).lines()
+}
+
+/// Recovers the name defined by a line that failed to parse, so that its uses do not cause further
+/// errors.
+fn name_in(line: u32, text: &str) -> Option<Mention> {
+    let mut words = text.split_whitespace().skip_while(|word| *word != "as");
+    words.nth(1).map(|name| Mention {
+        line,
+        column: 1,
+        found: name.to_owned(),
+        what: Mentioned::NewName,
+    })
+}
+
+/// Parses a single line in isolation. Returns a scenario with only that statement, and the line's
+/// tokens.
+pub(super) fn line_of(text: &str) -> Parsed<(Scenario, Line<'_>)> {
+    let mut scenario = Scenario::default();
+    let mut line = Line::new(1, text)?;
+    if !line.is_done() {
+        statement(&mut scenario, &mut line)?;
+    }
+    Ok((scenario, line))
+}
+
+/// Returns the keywords that may follow the partial line `text`.
+pub(super) fn wanted_after(text: &str) -> Vec<Cow<'static, str>> {
+    let Ok(mut line) = Line::new(1, text) else {
+        return Vec::new();
+    };
+    if line.comment().is_some() {
+        return Vec::new();
+    }
+    // Errors are irrelevant here. Parsing only serves to collect the completions.
+    let _ = statement(&mut Scenario::default(), &mut line);
+    line.into_wanted()
+}
+
+/// Parses a single action, such as `crash leader`.
+///
+/// # Errors
+///
+/// Returns an error if `text` is too long or is not exactly one action.
+pub fn parse_action(text: &str) -> Parsed<Action> {
+    bounded(text)?;
+    let mut line = Line::new(1, text)?;
+    let action = action(&mut line)?;
+    line.need_end()?;
+    Ok(action)
+}
+
+/// Parses a recorded user action with its event index and time, such as `812 at 1204511us crash 3`.
+///
+/// # Errors
+///
+/// Returns an error if `text` is too long or is not in that form.
+pub fn parse_run_action(text: &str) -> Parsed<RunAction> {
+    bounded(text)?;
+    let mut line = Line::new(1, text)?;
+    let number = line.need(Thing::EventNumber, |word| word.parse().ok())?;
+    line.need_word("at")?;
+    let time = time(&mut line)?;
+    let action = action(&mut line)?;
+    line.need_end()?;
+    Ok(RunAction {
+        number,
+        time,
+        action,
+    })
+}
+
+fn bounded(text: &str) -> Parsed<()> {
+    if text.len() <= MAX_TEXT_BYTES {
+        return Ok(());
+    }
+    Err(ParseError {
+        line: 1,
+        column: 1,
+        found: Some(text.len().to_string()),
+        expected: Expected::Within(Limit::TextBytes, MAX_TEXT_BYTES as u64),
+        nearest: None,
+    })
+}
+
+/// Rejects a repeated setting, which would otherwise silently override the first.
+fn once(line: &Line<'_>, given: &mut Vec<&'static str>) -> Parsed<()> {
+    let first = line.first_word();
+    let Some(word) = SINGLE.into_iter().find(|word| Some(*word) == first) else {
+        return Ok(());
+    };
+    if given.contains(&word) {
+        return Err(line.expected(Expected::Once(word)));
+    }
+    given.push(word);
+    Ok(())
+}
+
+fn statement(scenario: &mut Scenario, line: &mut Line<'_>) -> Parsed<()> {
+    let word = line.peek_word().unwrap_or_default();
+    if !STATEMENTS.contains(&word) {
+        return Err(line.expected_one_of(Thing::Statement, &STATEMENTS));
+    }
+    match word {
+        "at" | "when" | "then" => {
+            room_for(Limit::Steps, scenario.steps.len(), MAX_STEPS, line)?;
+            scenario.steps.push(step(line)?);
+        }
+        "expect" => {
+            let count = scenario.expectations.len();
+            room_for(Limit::Expectations, count, MAX_EXPECTATIONS, line)?;
+            line.skip();
+            scenario.expectations.push(expectation(line)?);
+        }
+        "in" => translation(scenario, line, None)?,
+        setting => {
+            line.skip();
+            self::setting(setting, scenario, line)?;
+        }
+    }
+    Ok(())
+}
+
+fn room_for(what: Limit, count: usize, most: usize, line: &Line<'_>) -> Parsed<()> {
+    if count < most {
+        return Ok(());
+    }
+    Err(line.expected((what, most as u64)))
+}
+
+fn setting(word: &str, scenario: &mut Scenario, line: &mut Line<'_>) -> Parsed<()> {
+    let cluster = &mut scenario.cluster;
+    match word {
+        "title" => scenario.title = words(line)?,
+        "about" => scenario.about = words(line)?,
+        "seed" => scenario.seed = line.need(Thing::Number, |word| word.parse().ok())?,
+        "until" => scenario.until = time(line)?,
+        "servers" => {
+            let expected = (Limit::Servers, MAX_SERVERS);
+            let fits = |n: &u64| (1..=MAX_SERVERS).contains(n);
+            cluster.servers = line.need(expected, |word| word.parse().ok().filter(fits))?;
+        }
+        "election-timeout" => {
+            cluster.election_timeout = span(line)?;
+            line.mention(Mentioned::ElectionTimeout(None));
+        }
+        "heartbeat" => {
+            cluster.heartbeat_us = heartbeat(line)?;
+            line.mention(Mentioned::Heartbeat(None));
+        }
+        "latency" => cluster.link.latency = spread(line)?,
+        "loss" => cluster.link.loss_ppm = percentage(line)?,
+        "duplicate" => cluster.link.duplicate_ppm = percentage(line)?,
+        "disk" => cluster.disk = spread(line)?,
+        "application" => {
+            let names = crate::net::APPLICATIONS.map(|name| (name, name));
+            cluster.application = Some(line.need_one_of(Thing::Application, &names)?);
+        }
+        "client" => {
+            room_for(Limit::Clients, cluster.clients.len(), MAX_CLIENTS, line)?;
+            cluster.clients.push(client(line)?);
+        }
+        "log" => initial_log(cluster, line)?,
+        "members" => cluster.members = Some(members(line)?),
+        "option" => {
+            let setting = option(line)?;
+            cluster.set(setting);
+        }
+        "server" => {
+            let setting = own(line)?;
+            cluster.set(setting);
+        }
+        "rule" => {
+            let rule = rule(line)?;
+            line.need_word("off")?;
+            cluster.options.rules.switch(rule, false);
+        }
+        _ => initial_link(&mut scenario.links, line)?,
+    }
+    Ok(())
+}
+
+/// Runs `parse`. If it rejects the value by returning `None`, reports `expected` at the value's
+/// start.
+fn checked<'a, T>(
+    line: &mut Line<'a>,
+    expected: impl Into<Expected>,
+    read: impl FnOnce(&mut Line<'a>) -> Parsed<Option<T>>,
+) -> Parsed<T> {
+    let at = line.clone();
+    read(line)?.ok_or_else(|| at.expected(expected))
+}
+
+fn initial_log(cluster: &mut ClusterSettings, line: &mut Line<'_>) -> Parsed<()> {
+    let given: Vec<ServerId> = cluster.logs.iter().map(|log| log.server).collect();
+    let server = checked(line, Thing::FreshLog, |line| {
+        Ok(Some(server(line)?).filter(|id| !given.contains(id)))
+    })?;
+    line.need_sign(":")?;
+    let terms = terms(line)?;
+    let term = if line.take_word("term") {
+        Some(Term(number(line, Thing::TermNumber)?))
+    } else {
+        None
+    };
+    cluster.logs.push(InitialLog {
+        server,
+        terms,
+        term,
+    });
+    Ok(())
+}
+
+fn initial_link(links: &mut Vec<InitialLink>, line: &mut Line<'_>) -> Parsed<()> {
+    let (from, to, both) = ends(line)?;
+    let change = link_change(line)?;
+    if both {
+        links.push(InitialLink {
+            from: to.clone(),
+            to: from.clone(),
+            change,
+        });
+    }
+    links.push(InitialLink { from, to, change });
+    Ok(())
+}
+
+/// Parses the terms of a log: a non-decreasing sequence of positive integers.
+fn terms(line: &mut Line<'_>) -> Parsed<Vec<Term>> {
+    let mut terms: Vec<Term> = Vec::new();
+    while let Some(word) = line.peek_word()
+        && !matches!(word, "term" | "by" | "at" | "from")
+    {
+        room_for(Limit::LogEntries, terms.len(), MAX_LOG_ENTRIES, line)?;
+        let least = terms.last().map_or(1, |term| term.0);
+        let term = line.need((Limit::Term, least), |word| {
+            word.parse()
+                .ok()
+                .filter(|&n: &u64| (least..1 << 32).contains(&n))
+        })?;
+        terms.push(Term(term));
+    }
+    Ok(terms)
+}

@@ -1,0 +1,214 @@
+//! Parsers for cluster membership and Raft options.
+
+use raftworks_core::{Backoff, Quorums, Rule as CoreRule, ServerId};
+
+use super::action::server;
+use super::value::{number, percentage, span, time};
+use super::{Parsed, checked};
+use crate::scenario::expected_input::{Expected, Limit, Thing};
+use crate::scenario::keywords::{LIMITS, OPTIONS, OWN};
+use crate::scenario::lexer::Line;
+use crate::scenario::validate::Mentioned;
+use crate::security::protection::PROTECTIONS;
+use crate::world::rule::Rule;
+use crate::world::settings::{MAX_SERVERS, MemberSettings, Own, Setting};
+
+/// Parses a configuration, such as `1 2 3 learners 4 witnesses 3 quorums 2 2`.
+pub(super) fn members(line: &mut Line<'_>) -> Parsed<MemberSettings> {
+    let at = line.clone();
+    let mut members = MemberSettings {
+        voters: servers(line)?,
+        ..MemberSettings::default()
+    };
+    if line.take_word("learners") {
+        members.learners = servers(line)?;
+    }
+    if line.take_word("witnesses") {
+        members.witnesses = servers(line)?;
+    }
+    if line.take_word("quorums") {
+        members.quorums = Some(quorums(line)?);
+    }
+    match members.build() {
+        Ok(_) => Ok(members),
+        Err(error) => Err(at.expected(Expected::Members(error))),
+    }
+}
+
+/// Parses one or more server IDs.
+pub(super) fn servers(line: &mut Line<'_>) -> Parsed<Vec<ServerId>> {
+    let mut servers = vec![server(line)?];
+    while line
+        .peek_word()
+        .is_some_and(|word| word.starts_with(|c: char| c.is_ascii_digit()))
+    {
+        servers.push(server(line)?);
+    }
+    Ok(servers)
+}
+
+/// Parses the election and commit quorum sizes.
+pub(super) fn quorums(line: &mut Line<'_>) -> Parsed<Quorums> {
+    let mut size = |what: Thing| {
+        line.need(what, |word| {
+            let fits = |n: &usize| (1..=MAX_SERVERS as usize).contains(n);
+            word.parse().ok().filter(fits)
+        })
+    };
+    Ok(Quorums {
+        election: size(Thing::ElectionQuorum)?,
+        commit: size(Thing::CommitQuorum)?,
+    })
+}
+
+/// Parses a per-server override, such as `3 campaign off`.
+pub(super) fn own(line: &mut Line<'_>) -> Parsed<Setting> {
+    let server = server(line)?;
+    let name = line.peek_word().unwrap_or_default();
+    if !OWN.contains(&name) {
+        return Err(line.expected_one_of(Thing::Own, &OWN));
+    }
+    line.skip();
+    let own = match name {
+        "election-timeout" => {
+            let span = span(line)?;
+            line.mention(Mentioned::ElectionTimeout(Some(server)));
+            Own::ElectionTimeout(span)
+        }
+        "heartbeat" => {
+            let us = heartbeat(line)?;
+            line.mention(Mentioned::Heartbeat(Some(server)));
+            Own::Heartbeat(us)
+        }
+        "pre-vote" => Own::PreVote(switch(line)?),
+        "check-quorum" => Own::CheckQuorum(switch(line)?),
+        "stickiness" => Own::Stickiness(switch(line)?),
+        "apply" => Own::Apply(time(line)?.0),
+        "load" => Own::Load(time(line)?.0),
+        "rule" => {
+            let rules: Vec<(&str, CoreRule)> =
+                CoreRule::ALL.iter().map(|&r| (r.name(), r)).collect();
+            let rule = line.need_one_of(Thing::Rule, &rules)?;
+            Own::Rule(rule, switch(line)?)
+        }
+        _ => Own::Campaign(switch(line)?),
+    };
+    Ok(Setting::Own(server, own))
+}
+
+/// Parses a positive heartbeat interval and returns it in microseconds.
+pub(super) fn heartbeat(line: &mut Line<'_>) -> Parsed<u64> {
+    checked(line, Thing::HeartbeatTime, |line| {
+        Ok(Some(time(line)?.0).filter(|&us| us > 0))
+    })
+}
+
+/// Parses the argument of `switch`: an option, timer, rule or per-server override to change at run
+/// time.
+pub(super) fn switched(line: &mut Line<'_>) -> Parsed<Setting> {
+    if line.take_word("election-timeout") {
+        return Ok(Setting::ElectionTimeout(span(line)?));
+    }
+    if line.take_word("heartbeat") {
+        return Ok(Setting::Heartbeat(time(line)?.0));
+    }
+    if line.take_word("server") {
+        return own(line);
+    }
+    if line.take_word("rule") {
+        let rule = rule(line)?;
+        return Ok(Setting::Rule(rule, switch(line)?));
+    }
+    option(line)
+}
+
+/// Parses the name of a rule.
+pub(super) fn rule(line: &mut Line<'_>) -> Parsed<Rule> {
+    let rules: Vec<(&str, Rule)> = Rule::all().iter().map(|&r| (r.name(), r)).collect();
+    line.need_one_of(Thing::Rule, &rules)
+}
+
+/// Parses an option and its value.
+pub(super) fn option(line: &mut Line<'_>) -> Parsed<Setting> {
+    let name = line.peek_word().unwrap_or_default();
+    if !OPTIONS.contains(&name) {
+        return Err(line.expected_one_of(Thing::Option, &OPTIONS));
+    }
+    line.skip();
+    Ok(match name {
+        "pre-vote" => Setting::PreVote(switch(line)?),
+        "check-quorum" => Setting::CheckQuorum(switch(line)?),
+        "check-disk" => Setting::CheckDisk(switch(line)?),
+        "stickiness" => Setting::Stickiness(switch(line)?),
+        "catch-up" => Setting::CatchUp(switch(line)?),
+        "lease" => lease(line)?,
+        "backoff" => Setting::Backoff(backoff(line)?),
+        "batch" => Setting::Batch(count(line, Limit::Batch, 10_000)?),
+        "window" => {
+            let messages = count(line, Limit::Window, 1_000)?;
+            Setting::Window(messages as u32)
+        }
+        "snapshots" if line.take_word("off") => Setting::Snapshots(None),
+        "snapshots" => {
+            let every = count(line, Limit::Snapshots, 100_000)?;
+            Setting::Snapshots(Some(every))
+        }
+        "trailing" => Setting::Trailing(number(line, Thing::Entries)?),
+        "chunk" => Setting::Chunk(count(line, Limit::Chunk, 65_536)?),
+        "read-timeout" => Setting::ReadTimeout(checked(line, Thing::PositiveTime, |line| {
+            Ok(Some(time(line)?.0).filter(|us| *us > 0))
+        })?),
+        "apply" => Setting::Apply(time(line)?.0),
+        "load" => Setting::Load(time(line)?.0),
+        "limit" => {
+            let limit = line.need_one_of(Thing::Limited, &LIMITS)?;
+            let fits = |n: &u64| (1..1 << 32).contains(n);
+            let most = line.need(Thing::Most, |word| word.parse().ok().filter(fits))?;
+            Setting::Limit(limit, most)
+        }
+        "protection" => {
+            let words = PROTECTIONS.map(|it| (it.name(), it));
+            Setting::Protection(line.need_one_of(Thing::Protection, &words)?)
+        }
+        _ => Setting::Priority(server(line)?, number(line, Thing::Priority)?),
+    })
+}
+
+fn switch(line: &mut Line<'_>) -> Parsed<bool> {
+    line.need_one_of(Thing::OnOrOff, &[("on", true), ("off", false)])
+}
+
+fn count(line: &mut Line<'_>, what: Limit, most: u64) -> Parsed<u64> {
+    let fits = |n: &u64| (1..=most).contains(n);
+    line.need((what, most), |word| word.parse().ok().filter(fits))
+}
+
+fn lease(line: &mut Line<'_>) -> Parsed<Setting> {
+    let words = [("drift", true), ("off", false)];
+    if line.need_one_of(Thing::Lease, &words)? {
+        return Ok(Setting::Lease(Some(percentage(line)?)));
+    }
+    Ok(Setting::Lease(None))
+}
+
+fn backoff(line: &mut Line<'_>) -> Parsed<Backoff> {
+    const WORDS: [(&str, u8); 4] = [
+        ("redraw", 0),
+        ("exponential", 1),
+        ("candidates", 2),
+        ("both", 3),
+    ];
+    let kind = line.need_one_of(Thing::Backoff, &WORDS)?;
+    if kind < 2 {
+        return Ok([Backoff::Redraw, Backoff::Exponential][usize::from(kind)]);
+    }
+    let range = checked(line, Thing::PositiveSpan, |line| {
+        Ok(Some(span(line)?).filter(|range| range.min_us > 0))
+    })?;
+    let (min_us, max_us) = (range.min_us, range.max_us);
+    Ok(if kind == 2 {
+        Backoff::CandidateRange { min_us, max_us }
+    } else {
+        Backoff::Both { min_us, max_us }
+    })
+}

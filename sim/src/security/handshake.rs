@@ -1,0 +1,178 @@
+//! The key exchange that precedes encrypted traffic between two servers.
+//!
+//! A handshake is one request and one reply, both subject to the link's latency and loss. Raft
+//! messages are held at the sender until it completes. A restart of either server or a key rotation
+//! requires a new handshake.
+
+use std::collections::BTreeMap;
+
+use raftworks_core::{ServerId, Time};
+
+use crate::net::message::{Address, Fate, MessageId, Packet};
+use crate::security::protection::Protection;
+use crate::world::World;
+
+/// The time after which an unanswered handshake is retried. The retry is triggered by the next
+/// outgoing message.
+const PATIENCE_US: u64 = 100_000;
+
+/// The handshake state of each pair of servers, keyed with the lower ID first.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Handshakes(BTreeMap<(ServerId, ServerId), Handshake>);
+
+#[derive(Clone, Debug)]
+struct Handshake {
+    /// The key generation and the two servers' incarnations for which the handshake is valid.
+    of: (u32, [u32; 2]),
+    asked_at: Time,
+    is_done: bool,
+    waiting: Vec<MessageId>,
+}
+
+fn pair((one, other): (ServerId, ServerId)) -> (ServerId, ServerId) {
+    (one.min(other), one.max(other))
+}
+
+impl World {
+    /// Holds a newly sent Raft message if its endpoints share no key, and starts a handshake unless
+    /// one is in progress.
+    pub(super) fn wait_for_key(&mut self, slot: u32) {
+        if self.settings.options.protection < Protection::Encryption {
+            return;
+        }
+        let flight = self.queue.get(slot);
+        let flight = flight.filter(|flight| matches!(flight.packet, Packet::Raft(_)));
+        let Some((id, ends)) = flight.and_then(|it| Some((it.id, it.id.servers()?))) else {
+            return;
+        };
+        let pair = pair(ends);
+        let starts = [pair.0, pair.1].map(|id| self.host(id).map_or(0, |host| host.incarnation));
+        let now = self.now;
+        let Some(wire) = &mut self.wire else { return };
+        let of = (wire.keys.renewed, starts);
+        let known = wire.handshakes.0.get(&pair).filter(|it| it.of == of);
+        if known.is_some_and(|it| it.is_done) {
+            return;
+        }
+        let is_asked = known.is_some_and(|it| now.0 < it.asked_at.0 + PATIENCE_US);
+        if !is_asked {
+            let fresh = Handshake {
+                of,
+                asked_at: now,
+                is_done: false,
+                waiting: Vec::new(),
+            };
+            let before = wire.handshakes.0.insert(pair, fresh);
+            for id in before.into_iter().flat_map(|it| it.waiting) {
+                self.give_up_waiting(id);
+            }
+            let (from, to) = (Address::Server(ends.0), Address::Server(ends.1));
+            self.launch(from, to, Packet::Key { is_reply: false });
+        }
+        let wire = self.wire.as_mut();
+        if let Some(handshake) = wire.and_then(|wire| wire.handshakes.0.get_mut(&pair)) {
+            handshake.waiting.push(id);
+        }
+        self.hold_message(slot);
+    }
+
+    /// Handles a handshake message: answers a request, or completes the handshake and releases the
+    /// held messages.
+    pub(crate) fn exchange_key(&mut self, message: MessageId, is_reply: bool) {
+        if !is_reply {
+            return self.launch(message.to, message.from, Packet::Key { is_reply: true });
+        }
+        let (Some(ends), Some(wire)) = (message.servers(), &mut self.wire) else {
+            return;
+        };
+        let Some(handshake) = wire.handshakes.0.get_mut(&pair(ends)) else {
+            return;
+        };
+        handshake.is_done = true;
+        for id in std::mem::take(&mut handshake.waiting) {
+            if let Some(slot) = self.queue.find(id) {
+                self.release_message(slot);
+            }
+        }
+    }
+
+    /// Drops a message that was held for a handshake that has timed out or become obsolete.
+    fn give_up_waiting(&mut self, id: MessageId) {
+        let now = self.now;
+        let slot = self.queue.find(id);
+        let flight = slot.and_then(|slot| self.queue.get_mut(slot));
+        if let (Some(slot), Some(flight)) = (slot, flight)
+            && flight.held_at.take().is_some()
+        {
+            (flight.fate, flight.ends_at) = (Fate::Lost, now);
+            self.queue.reschedule(slot);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use super::*;
+    use crate::net::message::MessageKind;
+    use crate::scenario::Scenario;
+    use crate::world::event::EventKind;
+
+    /// Runs a scenario and returns the kinds of the messages delivered between each pair of servers
+    /// from `from_us` onwards.
+    fn arrivals(text: &str, from_us: u64) -> BTreeMap<(ServerId, ServerId), Vec<MessageKind>> {
+        let scenario = Scenario::parse(text).unwrap();
+        let until = scenario.until;
+        let mut world = World::new(Arc::new(scenario), 3);
+        let mut arrivals = BTreeMap::<_, Vec<MessageKind>>::new();
+        while let Some(event) = world.next_event_by(until) {
+            if let EventKind::Delivered { message, .. } = &event.kind
+                && event.time.0 >= from_us
+                && let Some(ends) = message.servers()
+            {
+                let arrived = arrivals.entry(pair(ends)).or_default();
+                // Collapse consecutive duplicates.
+                if arrived.last() != Some(&message.kind) {
+                    arrived.push(message.kind);
+                }
+            }
+        }
+        arrivals
+    }
+
+    const KEYS: [MessageKind; 2] = [MessageKind::KeyRequest, MessageKind::KeyReply];
+
+    #[test]
+    fn nothing_arrives_before_there_is_a_key() {
+        let text = "servers 5\nuntil 3s\noption protection encryption\nduplicate 50%\n\n\
+                    at 1s crash 1\nat 1.1s restart 1\nat 2s renew-keys\n";
+        let at_first = arrivals(text, 0);
+        assert!(at_first.len() >= 4);
+        assert!(
+            at_first.values().all(|it| it.starts_with(&KEYS)),
+            "{at_first:?}"
+        );
+        let again = arrivals(text, 1_100_000);
+        let mut again = again.iter().filter(|((one, _), _)| one.0 == 1);
+        assert!(again.all(|(_, it)| it.starts_with(&KEYS)));
+        // Messages sent before the rotation may arrive before the new handshake does.
+        let renewed = arrivals(text, 2_000_000);
+        assert!(
+            renewed
+                .values()
+                .all(|it| it.contains(&MessageKind::KeyReply)),
+            "{renewed:?}"
+        );
+    }
+
+    #[test]
+    fn who_has_no_answer_asks_again() {
+        let text = "servers 3\nuntil 3s\noption protection signatures\n\nat 0s cut all -> all\nat 1s heal\n";
+        let arrivals = arrivals(text, 0);
+        assert!(
+            arrivals.len() >= 2 && arrivals.values().all(|it| it.starts_with(&KEYS)),
+            "{arrivals:?}"
+        );
+    }
+}

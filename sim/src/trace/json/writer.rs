@@ -1,0 +1,107 @@
+//! Exports a run in the Raftworks trace format: a header with all inputs of the run, one line per
+//! event, and a footer with the result. The schema is `docs/trace.schema.json`.
+
+use raftworks_core::Time;
+use serde_json::{Value, json};
+
+use super::{events, observation};
+use crate::analysis::report::ViolationReport;
+use crate::replay::run::Run;
+use crate::trace::{Observation, Watch, engine};
+use crate::world::World;
+
+/// Version of the Raftworks trace format.
+pub const VERSION: u64 = 1;
+
+/// Steps through a run from its start and produces its trace line by line.
+#[derive(Debug)]
+pub struct Telling {
+    run: Run,
+    watch: Watch,
+    first: Vec<Observation>,
+    said: u32,
+    until: Time,
+}
+
+impl Telling {
+    /// Creates a writer that traces `run` up to time `until`. The playhead of `run` must be at the
+    /// start.
+    pub fn new(run: Run, until: Time) -> Telling {
+        debug_assert_eq!(run.moment(), 0, "it is told from the beginning");
+        let (watch, first) = Watch::new(run.world());
+        Telling {
+            said: said_so_far(run.world()),
+            run,
+            watch,
+            first,
+            until,
+        }
+    }
+
+    /// Returns the header line, which has all inputs needed to replay the run. `text` is the
+    /// scenario source.
+    pub fn header(&self, text: &str) -> Value {
+        let actions = self.run.actions().iter().map(ToString::to_string);
+        json!({
+            "trace": "raftworks",
+            "version": VERSION,
+            "engine": engine().to_string(),
+            "program": env!("CARGO_PKG_VERSION"),
+            "scenario": text,
+            // The seed is a string because some JSON parsers lose precision on 64-bit integers.
+            "seed": self.run.seed().to_string(),
+            "until_us": self.until.0,
+            "actions": actions.collect::<Vec<_>>(),
+            "observed": observation::all_to_json(&self.first),
+        })
+    }
+
+    /// Simulates the next event and returns its line, or `None` if the run is over.
+    pub fn event(&mut self) -> Option<Value> {
+        self.run.next_event_by(self.until)?;
+        let world = self.run.world();
+        let event = world.last_event()?;
+        let before = std::mem::replace(&mut self.said, said_so_far(world));
+        let caption = world.caption().filter(|_| before != self.said);
+        let mut line = events::json_line(event, caption.map(|caption| &*caption.text));
+        line["observed"] = observation::all_to_json(&self.watch.observe(world));
+        line["digest"] = json!(world.digest().to_string());
+        Some(line)
+    }
+
+    /// Returns the footer line with the result of the run, or `None` if events remain.
+    pub fn end(&self) -> Option<Value> {
+        self.is_over().then(|| footer(self.run.world()))
+    }
+
+    /// Returns the run, positioned after the last traced event.
+    pub fn run(&self) -> &Run {
+        &self.run
+    }
+
+    /// Consumes the writer and returns the run.
+    pub fn into_run(self) -> Run {
+        self.run
+    }
+
+    fn is_over(&self) -> bool {
+        self.run.next_time().is_none_or(|time| time > self.until)
+    }
+}
+
+fn footer(world: &World) -> Value {
+    let violations = world.violations().iter().map(ViolationReport::from);
+    json!({
+        "end": {
+            "events": world.events(),
+            "digest": world.digest().to_string(),
+            "violations": violations.collect::<Vec<_>>(),
+            "finding": world.finding().map(ToString::to_string),
+        }
+    })
+}
+
+/// Returns the number of captions shown so far.
+pub fn said_so_far(world: &World) -> u32 {
+    world.caption().map_or(0, |caption| caption.number)
+}

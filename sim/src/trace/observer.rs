@@ -1,0 +1,245 @@
+//! Produces observations from a simulated cluster by diffing each server's state after every event.
+
+use std::sync::Arc;
+
+use raftworks_core::{Configuration, Index, Members, Note, Payload, Role, ServerId, Term};
+
+use super::observation::{Applied, LogPart, Name, Observation, ObservedRole, SnapshotEnd, Voters};
+use crate::node::host::Host;
+use crate::replay::event_hash::hash_of;
+use crate::world::World;
+use crate::world::action::Action;
+use crate::world::event::{Effect, Event, EventKind};
+
+/// Converts a run, event by event, into observations of the state that changed.
+#[derive(Clone, Debug)]
+pub struct Watch {
+    seen: Vec<Seen>,
+}
+
+/// The last observed state of a server.
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct Seen {
+    name: Name,
+    /// Whether the server's disk was wiped while it was down.
+    wiped: bool,
+    up: bool,
+    incarnation: u32,
+    role: Role,
+    term: Term,
+    voted_for: Option<ServerId>,
+    last_index: Index,
+    commit_index: Index,
+    last_applied: Index,
+    members: Arc<[Voters]>,
+}
+
+impl Watch {
+    /// Creates an observer. Also returns an observation of each server's initial state.
+    pub fn new(world: &World) -> (Watch, Vec<Observation>) {
+        let mut first = Vec::new();
+        let seen = world.hosts().iter().map(|host| {
+            let members = members_of(host.node().configuration());
+            let seen = Seen::of(host, Arc::from(host.id().to_string()), members);
+            first.push(started(host, &seen, world));
+            seen
+        });
+        let seen = seen.collect();
+        (Watch { seen }, first)
+    }
+
+    /// Returns an observation for each server that the latest event changed, ordered by server ID.
+    /// Call this after every event.
+    pub fn observe(&mut self, world: &World) -> Vec<Observation> {
+        let Some(event) = world.last_event() else {
+            return Vec::new();
+        };
+        let hosts = world.hosts().iter();
+        let changes = hosts.zip(&mut self.seen).filter_map(|(host, before)| {
+            let (name, members) = (Arc::clone(&before.name), Arc::clone(&before.members));
+            let mut now = Seen::of(host, name, members);
+            let observed = if !now.up {
+                now.wiped = before.wiped || wiped(event, host.id());
+                None
+            } else if !before.up || before.incarnation != now.incarnation {
+                now.members = members_of(host.node().configuration());
+                Some(Observation {
+                    wiped: before.wiped,
+                    ..started(host, &now, world)
+                })
+            } else {
+                changed(host, before, &mut now, event, world)
+            };
+            *before = now;
+            observed
+        });
+        changes.collect()
+    }
+}
+
+impl Seen {
+    fn of(host: &Host, name: Name, members: Arc<[Voters]>) -> Seen {
+        let server = host.node();
+        // A vote counts, and is sent to the candidate, only once it is durable.
+        let durable = host.disk().hard_state();
+        let voted_for = durable.voted_for.filter(|_| durable.term == server.term());
+        Seen {
+            name,
+            wiped: false,
+            up: host.is_up(),
+            incarnation: host.incarnation(),
+            role: server.role(),
+            term: server.term(),
+            voted_for,
+            last_index: server.log().last().index,
+            commit_index: server.commit_index(),
+            last_applied: server.last_applied(),
+            members,
+        }
+    }
+}
+
+/// Returns whether `event` wiped the disk of `server`.
+fn wiped(event: &Event, server: ServerId) -> bool {
+    matches!(
+        &event.kind,
+        EventKind::Acted { action: Action::Wipe(_), groups, skipped: None, .. }
+            if groups.iter().flatten().any(|id| *id == server)
+    )
+}
+
+/// Returns the full state of a server that has just started.
+fn started(host: &Host, now: &Seen, world: &World) -> Observation {
+    Observation {
+        started: true,
+        members: Some(Arc::clone(&now.members)),
+        role: Some(role_of(now.role)),
+        term: Some(now.term.0),
+        voted_for: Some(now.voted_for.map(name_of)),
+        snapshot: snapshot_of(host),
+        log: Some(log_from(host, Index(1))),
+        commit_index: Some(now.commit_index.0),
+        last_applied: Some(now.last_applied.0),
+        ..plain(now, world)
+    }
+}
+
+/// Returns the fields that differ between `before` and `now`, or `None` if nothing changed.
+fn changed(
+    host: &Host,
+    before: &Seen,
+    now: &mut Seen,
+    event: &Event,
+    world: &World,
+) -> Option<Observation> {
+    let notes = event
+        .notes
+        .iter()
+        .filter(|(server, _)| *server == host.id());
+    let mut first: Option<Index> = None;
+    let mut installed = false;
+    for (_, note) in notes {
+        match note {
+            Note::EntriesAppended { first: at, .. } | Note::EntriesRemoved { first: at, .. } => {
+                first = Some(first.map_or(*at, |other| other.min(*at)));
+            }
+            Note::SnapshotInstalled { .. } => installed = true,
+            _ => {}
+        }
+    }
+    if first.is_some() || installed {
+        // The configuration can change only if the log did.
+        now.members = members_of(host.node().configuration());
+    }
+    let mut applied = Vec::new();
+    for effect in &event.effects {
+        if let Effect::Applied {
+            server,
+            first,
+            last,
+        } = effect
+            && *server == host.id()
+        {
+            let entries = host.node().log().range(*first, *last);
+            // A witness has no commands to apply.
+            let entries = entries.filter(|entry| entry.payload != Payload::Omitted);
+            applied.extend(entries.map(|entry| Applied {
+                index: entry.index.0,
+                value: Arc::from(format!("{:016x}", hash_of(&entry.payload))),
+            }));
+        }
+    }
+    let now = &*now;
+    if before == now && first.is_none() && !installed {
+        return None;
+    }
+    let news = |differs: bool, value: u64| differs.then_some(value);
+    let first = if installed { Some(Index(1)) } else { first };
+    Some(Observation {
+        members: (before.members != now.members).then(|| Arc::clone(&now.members)),
+        role: (before.role != now.role).then(|| role_of(now.role)),
+        term: news(before.term != now.term, now.term.0),
+        voted_for: (before.voted_for != now.voted_for || before.term != now.term)
+            .then(|| now.voted_for.map(name_of)),
+        snapshot: if installed { snapshot_of(host) } else { None },
+        log: first.map(|first| log_from(host, first)),
+        commit_index: news(before.commit_index != now.commit_index, now.commit_index.0),
+        last_applied: news(before.last_applied != now.last_applied, now.last_applied.0),
+        applied,
+        ..plain(now, world)
+    })
+}
+
+fn plain(now: &Seen, world: &World) -> Observation {
+    Observation {
+        server: Arc::clone(&now.name),
+        time_us: Some(world.now().0),
+        ..Observation::default()
+    }
+}
+
+/// Returns the log from index `first`, or from the first uncompacted entry if that is later.
+fn log_from(host: &Host, first: Index) -> LogPart {
+    let log = host.node().log();
+    let from = first.max(log.base().index.next());
+    let entries = log.range(from, log.last().index);
+    LogPart {
+        from: from.0,
+        terms: entries.map(|entry| entry.term.0).collect(),
+    }
+}
+
+/// Returns the last compacted entry, or `None` if the log starts at index 1.
+fn snapshot_of(host: &Host) -> Option<SnapshotEnd> {
+    let base = host.node().log().base();
+    (base.index > Index(0)).then_some(SnapshotEnd {
+        index: base.index.0,
+        term: base.term.0,
+    })
+}
+
+/// Returns the voters of `configuration`: one set, or two during joint consensus.
+pub(super) fn members_of(configuration: &Configuration) -> Arc<[Voters]> {
+    let voters = |members: &Members| Voters {
+        names: members.voters().iter().copied().map(name_of).collect(),
+        election: members.quorums().election,
+        commit: members.quorums().commit,
+    };
+    let groups = configuration
+        .members()
+        .into_iter()
+        .chain(configuration.outgoing());
+    groups.map(voters).collect()
+}
+
+fn name_of(server: ServerId) -> Name {
+    Arc::from(server.to_string())
+}
+
+fn role_of(role: Role) -> ObservedRole {
+    match role {
+        Role::Follower | Role::PreCandidate => ObservedRole::Follower,
+        Role::Candidate => ObservedRole::Candidate,
+        Role::Leader => ObservedRole::Leader,
+    }
+}

@@ -1,0 +1,58 @@
+//! Reasons for aborting a run that would otherwise never terminate.
+
+use std::fmt;
+
+use raftworks_core::Time;
+
+use crate::net::message::Address;
+
+/// The maximum number of events at one virtual time before the run is aborted.
+pub(crate) const MAX_EVENTS_AT_ONE_INSTANT: u32 = 10_000;
+
+/// The reason why the simulator aborted a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Finding {
+    /// Events keep occurring without virtual time advancing.
+    StandsStill {
+        /// The virtual time at which the run is stuck.
+        time: Time,
+        /// The number of events at that time.
+        events: u32,
+    },
+    /// The number of in-flight messages on a link grows without bound.
+    LinkFlooded {
+        /// The sender.
+        from: Address,
+        /// The receiver.
+        to: Address,
+        /// The number of messages in flight on the link.
+        messages: u32,
+    },
+}
+
+impl fmt::Display for Address {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Address::Server(server) => write!(f, "server {server}"),
+            Address::Client(client) => write!(f, "client {}", client.0),
+        }
+    }
+}
+
+impl fmt::Display for Finding {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Finding::StandsStill { time, events } => write!(
+                f,
+                "{events} events happened at {} µs and time does not pass",
+                time.0
+            ),
+            Finding::LinkFlooded { from, to, messages } => {
+                write!(
+                    f,
+                    "{messages} messages are on their way from {from} to {to}"
+                )
+            }
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! Resolution of a [`Selector`] to the servers that it currently matches.
+
+use std::cmp::Reverse;
+
+use raftworks_core::{Configuration, Index, Members, Role, ServerId};
+
+use super::World;
+use crate::node::host::Host;
+use crate::world::action::Selector;
+
+impl World {
+    /// Returns the servers that `selector` currently matches, sorted by ID.
+    ///
+    /// [`Selector::Rest`] matches nothing here, because it is meaningful only within a partition.
+    pub fn resolve(&self, selector: &Selector) -> Vec<ServerId> {
+        match selector {
+            Selector::Named(name) => self.script.named(name).unwrap_or_default().to_vec(),
+            Selector::Several(all) => together(all, |who| self.resolve(who)),
+            other => servers_of(&self.hosts, other),
+        }
+    }
+
+    /// Returns the current leader. If several servers are up and consider themselves leader,
+    /// returns the one with the highest term.
+    pub fn leader(&self) -> Option<ServerId> {
+        leader_of(&self.hosts)
+    }
+}
+
+/// Returns the union of the servers that the selectors match, sorted by ID.
+fn together(all: &[Selector], meant_by: impl Fn(&Selector) -> Vec<ServerId>) -> Vec<ServerId> {
+    let mut servers: Vec<ServerId> = all.iter().flat_map(meant_by).collect();
+    servers.sort_unstable();
+    servers.dedup();
+    servers
+}
+
+fn leader_of(hosts: &[Host]) -> Option<ServerId> {
+    let leaders = hosts.iter().filter(|host| host.leads());
+    let highest = leaders.max_by_key(|host| host.node.term());
+    highest.map(|host| host.id)
+}
+
+/// Returns the servers that `selector` matches. Named selectors match nothing, because their
+/// bindings belong to the script.
+pub(super) fn servers_of(hosts: &[Host], selector: &Selector) -> Vec<ServerId> {
+    let ids = |wanted: &dyn Fn(&Host) -> bool, most: usize| -> Vec<ServerId> {
+        let hosts = hosts.iter().filter(|host| wanted(host));
+        hosts.map(|host| host.id).take(most).collect()
+    };
+    let follows = |host: &Host| host.up && !host.leads();
+    let asks_for_votes = |host: &Host| {
+        let role = host.node.role();
+        host.up && matches!(role, Role::Candidate | Role::PreCandidate)
+    };
+    match selector {
+        Selector::Server(id) => ids(&|host| host.id == *id, 1),
+        Selector::Leader => leader_of(hosts).into_iter().collect(),
+        Selector::Follower => ids(&follows, 1),
+        Selector::Followers => ids(&follows, hosts.len()),
+        Selector::Down => ids(&|host| !host.up, hosts.len()),
+        Selector::All => ids(&|_| true, hosts.len()),
+        Selector::Up => ids(&|host| host.up, hosts.len()),
+        Selector::Paused => ids(&|host| host.paused, hosts.len()),
+        Selector::Candidates => ids(&asks_for_votes, hosts.len()),
+        Selector::Voters => members(hosts, &|members| members.voters()),
+        Selector::Learners => members(hosts, &|members| members.learners()),
+        Selector::Witnesses => members(hosts, &|members| members.witnesses()),
+        Selector::Majority => sides(hosts).0,
+        Selector::Minority => sides(hosts).1,
+        // Both use a minimum, so the lowest ID wins a tie.
+        Selector::Newest => most(hosts, |host| Reverse(host.node.log().last())),
+        Selector::Oldest => most(hosts, |host| host.node.log().last()),
+        Selector::With(index) => ids(&|host| has(host, *index), hosts.len()),
+        Selector::Without(index) => ids(&|host| !has(host, *index), hosts.len()),
+        Selector::Several(all) => together(all, |who| servers_of(hosts, who)),
+        Selector::Rest | Selector::Named(_) => Vec::new(),
+    }
+}
+
+/// Returns whether the server has an entry at `index`, in its log or compacted into a snapshot.
+fn has(host: &Host, index: Index) -> bool {
+    host.node.log().last().index >= index
+}
+
+/// Returns the server with the minimum `key` among those that are up, or nothing if all are down.
+fn most<K: Ord>(hosts: &[Host], key: impl Fn(&Host) -> K) -> Vec<ServerId> {
+    let first = hosts.iter().filter(|host| host.up).min_by_key(|h| key(h));
+    first.map(|host| host.id).into_iter().collect()
+}
+
+/// Returns the leader's configuration or, if there is no leader, the latest one on any server.
+fn configuration(hosts: &[Host]) -> Option<&Configuration> {
+    let leader = leader_of(hosts);
+    let host = hosts.iter().max_by_key(|host| {
+        let joined = host.node.configuration().members().is_some();
+        let latest = host.node.configuration_index();
+        (Some(host.id) == leader, joined, latest)
+    });
+    host.map(|host| host.node.configuration())
+}
+
+/// Returns the members that `of` selects, from both halves of a joint configuration.
+fn members(hosts: &[Host], of: &dyn Fn(&Members) -> &[ServerId]) -> Vec<ServerId> {
+    let Some(configuration) = configuration(hosts) else {
+        return Vec::new();
+    };
+    let both = [configuration.members(), configuration.outgoing()];
+    let mut servers: Vec<ServerId> = both.into_iter().flatten().flat_map(of).copied().collect();
+    servers.sort_unstable();
+    servers.dedup();
+    // A configuration can include servers that have no host in the scenario.
+    servers.retain(|id| (1..=hosts.len() as u64).contains(&id.0));
+    servers
+}
+
+/// Splits the voters into a minimal majority and the rest. The majority prefers the leader, then
+/// servers that are up.
+fn sides(hosts: &[Host]) -> (Vec<ServerId>, Vec<ServerId>) {
+    let mut voters = members(hosts, &|members| members.voters());
+    let majority = voters.len() / 2 + 1;
+    let leader = leader_of(hosts);
+    let is_up = |id: ServerId| hosts.get(id.0 as usize - 1).is_some_and(|host| host.up);
+    voters.sort_by_key(|&id| (Some(id) != leader, !is_up(id), id));
+    let mut others = voters.split_off(majority.min(voters.len()));
+    voters.sort_unstable();
+    others.sort_unstable();
+    (voters, others)
+}

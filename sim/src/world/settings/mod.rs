@@ -1,0 +1,512 @@
+//! Cluster settings: size, initial members, timeouts, latencies and Raft options.
+//!
+//! [`ClusterSettings`] describes a cluster at time zero. A [`Setting`] changes one option or
+//! timeout, either before a run or during it.
+//!
+//! ```
+//! use raftworks_sim::{ClusterSettings, Setting};
+//!
+//! let mut settings = ClusterSettings::default();
+//! settings.set(Setting::PreVote(true));
+//! assert_eq!(settings.changed_options(), [Setting::PreVote(true)]);
+//! ```
+
+mod own;
+
+use crate::world::rule::{Rule, Rules};
+use raftworks_core::{Backoff, Config, ConfigurationError, Members, Quorums, ServerId, Term};
+
+use crate::client::workload::ClientSettings;
+use crate::net::link::LinkSettings;
+use crate::security::protection::Protection;
+
+pub use own::{Own, Pace};
+
+/// The maximum number of servers in a scenario.
+pub const MAX_SERVERS: u64 = 100;
+
+/// A probability distribution of delays, in microseconds.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Span {
+    /// The lower bound. For a log-normal distribution, about one sample in six is shorter.
+    pub min_us: u64,
+    /// The upper bound. For a log-normal distribution, about one sample in six is longer.
+    pub max_us: u64,
+    /// The shape of the distribution.
+    pub shape: Distribution,
+}
+
+/// The shape of a [`DelayDistribution`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Distribution {
+    /// All delays between the bounds are equally likely.
+    Uniform,
+    /// Two thirds of the samples lie between the bounds, and one sixth in a long tail above them.
+    LogNormal,
+}
+
+impl Span {
+    /// Creates a constant delay.
+    pub const fn exactly(us: u64) -> Span {
+        Span {
+            min_us: us,
+            max_us: us,
+            shape: Distribution::Uniform,
+        }
+    }
+
+    /// Creates a uniform distribution over `min_us..=max_us`.
+    pub const fn between(min_us: u64, max_us: u64) -> Span {
+        Span {
+            min_us,
+            max_us,
+            shape: Distribution::Uniform,
+        }
+    }
+
+    /// Creates a log-normal distribution with two thirds of its samples between the bounds.
+    pub const fn around(min_us: u64, max_us: u64) -> Span {
+        Span {
+            min_us,
+            max_us,
+            shape: Distribution::LogNormal,
+        }
+    }
+}
+
+/// The log that a server has on disk at time zero.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct InitialLog {
+    /// The server.
+    pub server: ServerId,
+    /// The term of each entry, starting at index 1.
+    pub terms: Vec<Term>,
+    /// The server's current term, if it is higher than the term of the last entry.
+    pub term: Option<Term>,
+}
+
+/// The members of a configuration, before validation.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct MemberSettings {
+    /// The voters, including witnesses.
+    pub voters: Vec<ServerId>,
+    /// The learners, which receive the log but do not vote.
+    pub learners: Vec<ServerId>,
+    /// The witnesses: voters that store no commands.
+    pub witnesses: Vec<ServerId>,
+    /// The quorum sizes, or `None` for majorities.
+    pub quorums: Option<Quorums>,
+}
+
+impl MemberSettings {
+    /// Builds the validated [`Members`].
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the servers and quorum sizes do not form a valid configuration.
+    pub fn build(&self) -> Result<Members, ConfigurationError> {
+        let members = Members::new(self.voters.clone())?
+            .with_learners(self.learners.clone())?
+            .with_witnesses(self.witnesses.clone())?;
+        match self.quorums {
+            Some(quorums) => members.with_quorums(quorums),
+            None => Ok(members),
+        }
+    }
+}
+
+/// Raft extensions and tuning options for a cluster.
+#[derive(Clone, PartialEq, Eq, Debug)]
+// The flags are independent of each other.
+#[allow(clippy::struct_excessive_bools)]
+pub struct Options {
+    /// Whether servers run a pre-vote before each election (dissertation §9.6).
+    pub pre_vote: bool,
+    /// Whether a leader steps down when it loses contact with a quorum (dissertation §6.2).
+    pub check_quorum: bool,
+    /// Whether a leader steps down when its disk stops completing writes.
+    pub check_disk: bool,
+    /// Whether servers refuse votes while they have a live leader (dissertation §4.2.3).
+    pub stickiness: bool,
+    /// Whether new voters must first catch up as learners (dissertation §4.2.1).
+    pub catch_up: bool,
+    /// The maximum clock drift assumed by lease reads, in parts per million, or `None` to disable
+    /// leases (dissertation §6.4.1).
+    pub lease_drift_ppm: Option<u32>,
+    /// The backoff strategy for candidates' election timeouts.
+    pub backoff: Backoff,
+    /// The maximum number of entries per message.
+    pub batch: u64,
+    /// The maximum number of unacknowledged messages with entries, per follower.
+    pub window: u32,
+    /// The number of applied entries between automatic snapshots, or `None` to disable them.
+    pub snapshot_every: Option<u64>,
+    /// The number of entries to keep in the log although a snapshot covers them.
+    pub trailing: u64,
+    /// The maximum size of a snapshot chunk, in bytes.
+    pub chunk_bytes: u64,
+    /// Election priorities. Servers with a higher priority are preferred as leaders.
+    pub priorities: Vec<(ServerId, u64)>,
+    /// The time after which a pending read is refused, in microseconds. Defaults to the maximum
+    /// election timeout.
+    pub read_timeout_us: Option<u64>,
+    /// Overrides of the default resource limits.
+    pub limits: Vec<(Limit, u64)>,
+    /// The latency of the state machines.
+    pub pace: Pace,
+    /// Per-server overrides of cluster-wide settings.
+    pub own: Vec<(ServerId, Own)>,
+    /// The enabled Raft rules. With any rule disabled, the algorithm is no longer Raft.
+    pub rules: Rules,
+    /// The transport protection for messages between servers.
+    pub protection: Protection,
+}
+
+/// A per-server resource limit. Work that exceeds it is refused or delayed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Limit {
+    /// [`Config::max_command_bytes`].
+    CommandBytes,
+    /// [`Config::max_bytes_per_message`].
+    MessageBytes,
+    /// [`Config::max_bytes_in_flight`].
+    FlightBytes,
+    /// [`Config::max_uncommitted_entries`].
+    UncommittedEntries,
+    /// [`Config::max_uncommitted_bytes`].
+    UncommittedBytes,
+    /// [`Config::max_log_entries`].
+    LogEntries,
+    /// [`Config::max_pending_reads`].
+    Reads,
+    /// [`Config::max_snapshots_in_flight`].
+    Snapshots,
+    /// [`Config::max_snapshot_bytes`].
+    SnapshotBytes,
+    /// [`Config::max_snapshot_parts_in_flight`].
+    SnapshotParts,
+    /// The maximum number of messages per second accepted from each peer. Excess messages are
+    /// dropped before they consume processing time.
+    MessagesPerSecond,
+}
+
+/// All resource limits.
+pub const LIMITS: [Limit; 11] = [
+    Limit::CommandBytes,
+    Limit::MessageBytes,
+    Limit::FlightBytes,
+    Limit::UncommittedEntries,
+    Limit::UncommittedBytes,
+    Limit::LogEntries,
+    Limit::Reads,
+    Limit::Snapshots,
+    Limit::SnapshotBytes,
+    Limit::SnapshotParts,
+    Limit::MessagesPerSecond,
+];
+
+impl Limit {
+    /// Returns the value of this limit in `config`.
+    pub fn of(self, config: &Config) -> u64 {
+        match self {
+            Limit::CommandBytes => config.max_command_bytes,
+            Limit::MessageBytes => config.max_bytes_per_message,
+            Limit::FlightBytes => config.max_bytes_in_flight,
+            Limit::UncommittedEntries => config.max_uncommitted_entries,
+            Limit::UncommittedBytes => config.max_uncommitted_bytes,
+            Limit::LogEntries => config.max_log_entries,
+            Limit::Reads => config.max_pending_reads,
+            Limit::Snapshots => config.max_snapshots_in_flight.into(),
+            Limit::SnapshotBytes => config.max_snapshot_bytes,
+            Limit::SnapshotParts => config.max_snapshot_parts_in_flight.into(),
+            // The simulator enforces this limit, not the core. The default is effectively
+            // unlimited.
+            Limit::MessagesPerSecond => 1_000_000,
+        }
+    }
+
+    fn apply(self, config: &mut Config, most: u64) {
+        match self {
+            Limit::CommandBytes => config.max_command_bytes = most,
+            Limit::MessageBytes => config.max_bytes_per_message = most,
+            Limit::FlightBytes => config.max_bytes_in_flight = most,
+            Limit::UncommittedEntries => config.max_uncommitted_entries = most,
+            Limit::UncommittedBytes => config.max_uncommitted_bytes = most,
+            Limit::LogEntries => config.max_log_entries = most,
+            Limit::Reads => config.max_pending_reads = most,
+            Limit::Snapshots => {
+                config.max_snapshots_in_flight = u32::try_from(most).unwrap_or(u32::MAX);
+            }
+            Limit::SnapshotBytes => config.max_snapshot_bytes = most,
+            Limit::SnapshotParts => {
+                config.max_snapshot_parts_in_flight = u32::try_from(most).unwrap_or(u32::MAX);
+            }
+            Limit::MessagesPerSecond => {}
+        }
+    }
+}
+
+impl Default for Options {
+    /// Returns the options for basic Raft, as described in the paper.
+    fn default() -> Self {
+        Options {
+            pre_vote: false,
+            check_quorum: false,
+            check_disk: false,
+            stickiness: false,
+            catch_up: true,
+            lease_drift_ppm: None,
+            backoff: Backoff::Redraw,
+            batch: 64,
+            window: 64,
+            snapshot_every: None,
+            trailing: 0,
+            chunk_bytes: 256,
+            priorities: Vec::new(),
+            read_timeout_us: None,
+            limits: Vec::new(),
+            pace: Pace::default(),
+            own: Vec::new(),
+            rules: Rules::default(),
+            protection: Protection::Nothing,
+        }
+    }
+}
+
+/// A new value for one option or timeout.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Setting {
+    /// Sets [`Options::pre_vote`].
+    PreVote(bool),
+    /// Sets [`Options::check_quorum`].
+    CheckQuorum(bool),
+    /// Sets [`Options::check_disk`].
+    CheckDisk(bool),
+    /// Sets [`Options::stickiness`].
+    Stickiness(bool),
+    /// Sets [`Options::catch_up`].
+    CatchUp(bool),
+    /// Sets [`Options::lease_drift_ppm`].
+    Lease(Option<u32>),
+    /// Sets [`Options::backoff`].
+    Backoff(Backoff),
+    /// Sets [`Options::batch`].
+    Batch(u64),
+    /// Sets [`Options::window`].
+    Window(u32),
+    /// Sets [`Options::snapshot_every`].
+    Snapshots(Option<u64>),
+    /// Sets [`Options::trailing`].
+    Trailing(u64),
+    /// Sets [`Options::chunk_bytes`].
+    Chunk(u64),
+    /// Sets one server's entry in [`Options::priorities`].
+    Priority(ServerId, u64),
+    /// Sets [`Options::read_timeout_us`].
+    ReadTimeout(u64),
+    /// Sets one of [`Options::limits`].
+    Limit(Limit, u64),
+    /// Sets [`ApplyLatency::apply_us`] for all servers.
+    Apply(u64),
+    /// Sets [`ApplyLatency::load_us`] for all servers.
+    Load(u64),
+    /// Sets one of [`Options::overrides`].
+    Own(ServerId, Own),
+    /// Enables (`true`) or disables one of [`Options::rules`].
+    Rule(Rule, bool),
+    /// Sets [`Options::protection`].
+    Protection(Protection),
+    /// Sets [`ClusterSettings::election_timeout`].
+    ElectionTimeout(Span),
+    /// Sets [`ClusterSettings::heartbeat_us`].
+    Heartbeat(u64),
+}
+
+impl ClusterSettings {
+    /// Applies `setting`, replacing its previous value.
+    pub fn set(&mut self, setting: Setting) {
+        let options = &mut self.options;
+        match setting {
+            Setting::PreVote(on) => options.pre_vote = on,
+            Setting::CheckQuorum(on) => options.check_quorum = on,
+            Setting::CheckDisk(on) => options.check_disk = on,
+            Setting::Stickiness(on) => options.stickiness = on,
+            Setting::CatchUp(on) => options.catch_up = on,
+            Setting::Lease(drift) => options.lease_drift_ppm = drift,
+            Setting::Backoff(backoff) => options.backoff = backoff,
+            Setting::Batch(entries) => options.batch = entries,
+            Setting::Window(messages) => options.window = messages,
+            Setting::Snapshots(every) => options.snapshot_every = every,
+            Setting::Trailing(entries) => options.trailing = entries,
+            Setting::Chunk(bytes) => options.chunk_bytes = bytes,
+            Setting::Priority(server, priority) => {
+                options.priorities.retain(|(other, _)| *other != server);
+                if priority > 0 {
+                    options.priorities.push((server, priority));
+                }
+            }
+            Setting::ReadTimeout(us) => options.read_timeout_us = Some(us),
+            Setting::Limit(limit, most) => {
+                options.limits.retain(|(other, _)| *other != limit);
+                options.limits.push((limit, most));
+            }
+            Setting::Apply(us) => options.pace.apply_us = us,
+            Setting::Load(us) => options.pace.load_us = us,
+            Setting::Own(server, own) => {
+                let replaced = |other: &(ServerId, Own)| other.0 == server && own.replaces(other.1);
+                options.own.retain(|other| !replaced(other));
+                options.own.push((server, own));
+                if let Own::Rule(rule, false) = own {
+                    options.rules.one_lacks(rule);
+                }
+            }
+            Setting::Rule(rule, on) => options.rules.switch(rule, on),
+            Setting::Protection(protection) => options.protection = protection,
+            Setting::ElectionTimeout(span) => self.election_timeout = span,
+            Setting::Heartbeat(us) => self.heartbeat_us = us,
+        }
+    }
+
+    /// Returns the options that differ from their defaults, followed by the disabled rules.
+    /// Excludes the cluster-wide election timeout and heartbeat interval.
+    pub fn changed_options(&self) -> Vec<Setting> {
+        let plain = ClusterSettings::default().all_options();
+        let mut changed = self.all_options();
+        changed.retain(|setting| !plain.contains(setting));
+        let off = self.options.rules.off().into_iter();
+        changed.extend(off.map(|rule| Setting::Rule(rule, false)));
+        changed
+    }
+
+    /// Returns the current value of every option. Limits are included only if overridden.
+    pub fn all_options(&self) -> Vec<Setting> {
+        let now = &self.options;
+        let mut all = vec![
+            Setting::PreVote(now.pre_vote),
+            Setting::CheckQuorum(now.check_quorum),
+            Setting::CheckDisk(now.check_disk),
+            Setting::Stickiness(now.stickiness),
+            Setting::CatchUp(now.catch_up),
+            Setting::Lease(now.lease_drift_ppm),
+            Setting::Backoff(now.backoff),
+            Setting::Batch(now.batch),
+            Setting::Window(now.window),
+            Setting::Snapshots(now.snapshot_every),
+            Setting::Trailing(now.trailing),
+            Setting::Chunk(now.chunk_bytes),
+            Setting::Apply(now.pace.apply_us),
+            Setting::Load(now.pace.load_us),
+            Setting::Protection(now.protection),
+        ];
+        let priorities = now.priorities.iter();
+        all.extend(priorities.map(|&(server, n)| Setting::Priority(server, n)));
+        all.extend(now.read_timeout_us.map(Setting::ReadTimeout));
+        let limits = now.limits.iter();
+        all.extend(limits.map(|&(limit, most)| Setting::Limit(limit, most)));
+        let own = now.own.iter();
+        all.extend(own.map(|&(server, own)| Setting::Own(server, own)));
+        all
+    }
+
+    /// Returns the value of `limit` if it has been overridden.
+    pub fn moved_limit(&self, limit: Limit) -> Option<u64> {
+        let mut moved = self.options.limits.iter();
+        let (_, most) = moved.find(|(other, _)| *other == limit)?;
+        Some(*most)
+    }
+
+    /// Returns the Raft [`Config`] for a server, with its overrides applied.
+    pub fn config_of(&self, id: ServerId) -> Config {
+        self.of_server(id).0
+    }
+
+    /// Returns the state machine latency for a server, with its overrides applied.
+    pub fn pace_of(&self, id: ServerId) -> Pace {
+        self.of_server(id).1
+    }
+
+    fn of_server(&self, id: ServerId) -> (Config, Pace) {
+        let options = &self.options;
+        let priority = options.priorities.iter().find(|(server, _)| *server == id);
+        let plain = Config::new(id);
+        let mut config = Config {
+            election_timeout_min_us: self.election_timeout.min_us,
+            election_timeout_max_us: self.election_timeout.max_us,
+            heartbeat_interval_us: self.heartbeat_us,
+            backoff: options.backoff,
+            pre_vote: options.pre_vote,
+            check_quorum: options.check_quorum,
+            check_disk: options.check_disk,
+            // Leases are safe only with leader stickiness.
+            leader_stickiness: options.stickiness || options.lease_drift_ppm.is_some(),
+            priority: priority.map_or(0, |(_, priority)| *priority),
+            lease_reads: options.lease_drift_ppm.is_some(),
+            max_clock_drift_ppm: options.lease_drift_ppm.map_or(0, u64::from),
+            require_catch_up: options.catch_up,
+            max_entries_per_message: options.batch,
+            max_messages_in_flight: options.window,
+            trailing_entries: options.trailing,
+            snapshot_chunk_bytes: options.chunk_bytes,
+            // The default is shorter than the clients' request timeout, so that they receive the
+            // refusal.
+            read_timeout_us: options
+                .read_timeout_us
+                .unwrap_or(self.election_timeout.max_us)
+                .max(1),
+            broken: options.rules.core,
+            ..plain
+        };
+        for &(limit, most) in &options.limits {
+            limit.apply(&mut config, most);
+        }
+        let own = options.own.iter().filter(|(server, _)| *server == id);
+        let mut pace = options.pace;
+        own.for_each(|(_, own)| own.apply(&mut config, &mut pace));
+        (config, pace)
+    }
+}
+
+/// The description of a cluster at time zero.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ClusterSettings {
+    /// The number of servers. Their IDs are consecutive, starting at 1.
+    pub servers: u64,
+    /// The initial members, or `None` to make every server a voter.
+    pub members: Option<MemberSettings>,
+    /// The Raft options.
+    pub options: Options,
+    /// The range from which election timeouts are chosen.
+    pub election_timeout: Span,
+    /// The heartbeat interval, in microseconds.
+    pub heartbeat_us: u64,
+    /// The initial settings of every link.
+    pub link: LinkSettings,
+    /// The latency of disk writes.
+    pub disk: Span,
+    /// The clients that generate a workload automatically.
+    pub clients: Vec<ClientSettings>,
+    /// The initial logs of servers that do not start with an empty disk.
+    pub logs: Vec<InitialLog>,
+    /// The application that the clients run, if any: one of
+    /// [`APPLICATIONS`](crate::net::APPLICATIONS).
+    pub application: Option<&'static str>,
+}
+
+impl Default for ClusterSettings {
+    /// Returns five servers with the paper's timeouts, a round-trip time of about 20 ms, fast
+    /// disks, no faults and no clients.
+    fn default() -> Self {
+        ClusterSettings {
+            servers: 5,
+            members: None,
+            options: Options::default(),
+            election_timeout: Span::between(150_000, 300_000),
+            heartbeat_us: 50_000,
+            link: LinkSettings::default(),
+            disk: Span::between(500, 2_000),
+            clients: Vec::new(),
+            logs: Vec::new(),
+            application: None,
+        }
+    }
+}
