@@ -267,7 +267,6 @@ mod log;
 mod membership;
 mod message;
 mod note;
-mod note_text;
 mod output;
 mod progress;
 mod read;
