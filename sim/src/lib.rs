@@ -10,6 +10,13 @@
 //! in whole microseconds. The simulator never reads the system clock, uses OS randomness or depends
 //! on hash map iteration order.
 //!
+//! The simulation is in [`world`], [`node`], [`net`], [`client`], [`fault`] and [`security`].
+//! [`scenario`] describes a run, [`check`] verifies it, and [`replay`] makes it seekable. These
+//! modules may import each other. [`analysis`], [`fuzz`] and [`trace`] build on them and are never
+//! imported by them. The most common types are re-exported here.
+//!
+//! # Examples
+//!
 //! ```
 //! use std::sync::Arc;
 //! use raftworks_sim::{Scenario, Run, Time};
@@ -63,9 +70,8 @@ pub use security::attack::{Attack, Lie, Passing, Trick};
 pub use security::equivocation::{Proof, Said};
 pub use security::protection::{PROTECTIONS, Protection, Seal};
 pub use world::abort::Finding;
-pub use world::action::{Action, Author, Hindrance, MemberChange, Selector, Skipped};
+pub use world::action::{Action, Author, Hindrance, MemberChange, Refusal, Selector, Skipped};
 pub use world::event::{Denial, Effect, Event, EventKind, LossReason, Reply};
-pub use world::refusal::Refusal;
 pub use world::rule::{Rule, Rules};
 pub use world::settings::{
     ClusterSettings, Distribution, InitialLog, LIMITS, Limit, MemberSettings, Options, Own, Pace,

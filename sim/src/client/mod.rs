@@ -2,6 +2,11 @@
 //!
 //! A client sends each request to the server it believes to be the leader, follows redirects, and
 //! retries on another server after a timeout.
+//!
+//! - [`workload`]: the request rate, mix of operations and key distribution.
+//! - `requests`: sending requests, following redirects, timing out and retrying.
+//!
+//! The server's side of a request is in [`node`](crate::node).
 
 pub(crate) mod requests;
 pub mod workload;

@@ -1,4 +1,4 @@
-//! Link and message faults: clogging, flapping, partial partitions, capacity limits and delays.
+//! Link faults: partitions, clogging, flapping and capacity limits.
 
 use raftworks_core::{ServerId, Time};
 
@@ -6,8 +6,51 @@ use crate::fault::{Rhythm, Shape};
 use crate::net::message::{Address, Fate, MessageId};
 use crate::rng::Purpose;
 use crate::world::World;
+use crate::world::action::Skipped;
+use crate::world::execute::something;
 
 impl World {
+    pub(crate) fn partition(&mut self, groups: &[Vec<ServerId>]) -> Result<(), Skipped> {
+        if let [alone] = groups {
+            return self.isolate(alone);
+        }
+        let group_of = |server: ServerId| groups.iter().position(|g| g.contains(&server));
+        let ids: Vec<ServerId> = self.hosts.iter().map(|host| host.id).collect();
+        let mut did = false;
+        for &from in &ids {
+            for &to in ids.iter().filter(|&&to| to != from) {
+                let (Some(a), Some(b)) = (group_of(from), group_of(to)) else {
+                    continue;
+                };
+                let link = self.link_mut(Address::Server(from), Address::Server(to));
+                did |= link.cut != (a != b);
+                link.cut = a != b;
+                link.flaps = None;
+                link.look_again();
+            }
+        }
+        something(did)
+    }
+
+    /// Cuts all links between `servers` and the other servers, leaving other links unchanged.
+    fn isolate(&mut self, servers: &[ServerId]) -> Result<(), Skipped> {
+        let ids = self.hosts.iter().map(|host| host.id);
+        let others: Vec<ServerId> = ids.filter(|id| !servers.contains(id)).collect();
+        let mut did = false;
+        for (&server, &other) in servers
+            .iter()
+            .flat_map(|a| others.iter().map(move |b| (a, b)))
+        {
+            for (from, to) in [(server, other), (other, server)] {
+                let link = self.link_mut(Address::Server(from), Address::Server(to));
+                did |= !std::mem::replace(&mut link.cut, true);
+                link.flaps = None;
+                link.look_again();
+            }
+        }
+        something(did)
+    }
+
     pub(super) fn clog(&mut self, groups: &[Vec<ServerId>]) -> bool {
         let mut did = false;
         for (from, to) in pairs(groups) {
@@ -206,34 +249,6 @@ impl World {
             flight.is_some_and(|flight| flight.id.from == from && flight.id.to == to)
         });
         slots
-    }
-
-    pub(super) fn delay_message(&mut self, slot: u32, us: u64) -> bool {
-        let waits = self.hosts.iter().any(|host| host.backlog.contains(&slot));
-        let Some(flight) = self.queue.get_mut(slot).filter(|_| !waits) else {
-            return false;
-        };
-        flight.arrives_at = flight.arrives_at.after_us(us);
-        flight.ends_at = flight.ends_at.after_us(us);
-        if flight.held_at.is_none() {
-            self.queue.reschedule(slot);
-        }
-        true
-    }
-
-    pub(super) fn deliver_message(&mut self, slot: u32) -> bool {
-        let now = self.now;
-        let waits = self.hosts.iter().any(|host| host.backlog.contains(&slot));
-        let Some(flight) = self.queue.get_mut(slot).filter(|_| !waits) else {
-            return false;
-        };
-        flight.fate = Fate::Arrives;
-        flight.held_at = None;
-        flight.clogged = false;
-        flight.arrives_at = now;
-        flight.ends_at = now;
-        self.queue.reschedule(slot);
-        true
     }
 }
 

@@ -1,18 +1,32 @@
-//! Advanced faults of links, servers, disks and clocks.
+//! Fault injection.
 //!
-//! Basic faults, such as crashes and partitions, are actions in their own right. This module
-//! defines the rest, along with the operations that revert them. Raft stays safe under all of them
-//! except those reported by [`Fault::is_outside_fault_model`]. The book's chapter "Fault types"
-//! lists the guarantees for each.
+//! Basic faults, such as crashes and partitions, are actions in their own right. [`Fault`] defines
+//! the rest, along with the operations that revert them. Raft stays safe under all of them except
+//! those reported by [`Fault::is_outside_fault_model`]. The book's chapter "Fault types" lists the
+//! guarantees for each.
+//!
+//! The submodules implement the effects of both kinds:
+//!
+//! - `link`: partitions, clogging, flapping and capacity limits.
+//! - `message`: dropping, duplicating, holding or delaying one message.
+//! - `process`: crashes, restarts, pauses and slow servers.
+//! - `disk`: failed and torn writes, corruption, lost data and backups.
+//! - `clock`: drift and jumps.
+//! - `recovery_phase`: permanently heals a quorum so that liveness can be checked.
 
-mod inject;
+mod clock;
+mod disk;
 pub(crate) mod link;
+mod message;
+mod process;
 mod recovery_phase;
 
-use raftworks_core::Index;
+use raftworks_core::{Index, ServerId};
 
 use crate::net::message::MessageId;
-use crate::world::action::Selector;
+use crate::world::World;
+use crate::world::action::{Selector, Skipped};
+use crate::world::execute::something;
 use crate::world::settings::Span;
 
 pub use recovery_phase::Calm;
@@ -166,5 +180,58 @@ impl Fault {
                     ..
                 }
         )
+    }
+}
+
+impl World {
+    /// Resolves a fault's selectors to server IDs.
+    pub(crate) fn resolve_fault(&self, fault: &Fault) -> Result<Vec<Vec<ServerId>>, Skipped> {
+        match fault {
+            Fault::Clog { from, to }
+            | Fault::Unclog { from, to }
+            | Fault::Flap { from, to, .. } => Ok(vec![self.somebody(from)?, self.somebody(to)?]),
+            Fault::Shape(Shape::Bridge(who))
+            | Fault::Crash { who, .. }
+            | Fault::Slow { who, .. }
+            | Fault::Backup(who)
+            | Fault::RollBack(who)
+            | Fault::Disk { who, .. }
+            | Fault::Clock { who, .. } => Ok(vec![self.somebody(who)?]),
+            Fault::Shape(Shape::Ring | Shape::Chain) => Ok(vec![self.resolve(&Selector::All)]),
+            Fault::Delay(..) | Fault::Deliver(_) => Ok(Vec::new()),
+        }
+    }
+
+    /// Injects a fault into the resolved `groups` of servers.
+    pub(crate) fn inject(
+        &mut self,
+        fault: &Fault,
+        groups: &[Vec<ServerId>],
+    ) -> Result<(), Skipped> {
+        let first = groups.first().map_or(&[][..], Vec::as_slice);
+        match *fault {
+            Fault::Clog { .. } => something(self.clog(groups)),
+            Fault::Unclog { .. } => something(self.unclog(groups)),
+            Fault::Flap { rhythm, .. } => something(self.flap(groups, rhythm)),
+            Fault::Shape(ref shape) => something(self.shape_links(shape, first)),
+            Fault::Delay(id, us) => {
+                self.on_message(id, |world, slot| world.delay_message(slot, us))
+            }
+            Fault::Deliver(id) => self.on_message(id, World::deliver_message),
+            Fault::Crash { keeps, .. } => {
+                self.each(first, |world, place| world.crash_keeping(place, keeps))
+            }
+            Fault::Slow { us, .. } => self.each(first, |world, place| {
+                std::mem::replace(&mut world.hosts[place].slow_us, us) != us
+            }),
+            Fault::Backup(_) => self.each(first, World::back_up),
+            Fault::RollBack(_) => self.each(first, World::roll_back),
+            Fault::Disk { fault, .. } => {
+                self.each(first, |world, place| world.disk_fault(place, fault))
+            }
+            Fault::Clock { fault, .. } => {
+                self.each(first, |world, place| world.clock_fault(place, fault))
+            }
+        }
     }
 }

@@ -31,8 +31,8 @@ use raftworks_core::{
 };
 
 use crate::node::command::Command;
+use crate::world::action::Refusal;
 use crate::world::event::Denial;
-use crate::world::refusal::Refusal;
 
 /// A Raft server in the simulated cluster. Read-only outside the simulator.
 #[derive(Clone, Debug)]

@@ -5,6 +5,8 @@
 //! `AppendEntries` from server 2 to server 5 in term 4 does not depend on anything else in the run.
 //! A user action, a scenario edit or a shrinking step therefore changes only the events that it
 //! causes.
+//!
+//! [`lognormal`] samples latencies in fixed-point arithmetic.
 
 pub(crate) mod lognormal;
 

@@ -7,7 +7,7 @@ use std::fmt;
 
 use raftworks_core::{Index, Position, ServerId, Term, Time};
 
-use super::print::Us;
+use super::syntax::Us;
 use crate::check::safety::Violation;
 
 /// The point at which an expectation failed, and the cluster's state at that point.

@@ -7,7 +7,7 @@ use std::fmt;
 
 use raftworks_core::{ConfigurationError, Time};
 
-use super::print::Us;
+use super::syntax::Us;
 
 /// The input that the parser expected at the position of an error.
 #[derive(Clone, PartialEq, Eq, Debug)]

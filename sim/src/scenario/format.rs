@@ -6,8 +6,7 @@
 use super::error::ParseError;
 use super::keywords::{CLIENT_WORDS, LINK_WORDS};
 use super::lexer::Token;
-use super::print::Words;
-use super::syntax::{line_of, lines};
+use super::syntax::{Words, line_of, lines};
 use super::{Scenario, Step};
 use crate::world::action::Action;
 

@@ -5,6 +5,15 @@
 //! implementation prints text that parses back to an equivalent scenario. [`ExpectationChecker`]
 //! evaluates the expectations during a run. The language is described in `docs/scenarios.md`.
 //!
+//! - `lexer`, `keywords` and `syntax`: tokens, keyword tables, and the parser and printer.
+//! - `validate`, `error` and `expected_input`: checks across lines, and parse errors.
+//! - `format` and `completion`: the formatter and autocompletion.
+//! - `scheduler` and `runner`: decide when each step is due, and perform it.
+//! - `expectation_checker` and `expectation_failure`: evaluation of `expect` lines.
+//! - `translation`: a scenario's text in other languages.
+//!
+//! # Examples
+//!
 //! ```
 //! use raftworks_sim::Scenario;
 //!
@@ -25,9 +34,6 @@ mod expected_input;
 mod format;
 mod keywords;
 mod lexer;
-mod print;
-mod print_attack;
-mod print_fault;
 mod runner;
 mod scheduler;
 mod syntax;
@@ -54,10 +60,9 @@ pub use expectation_failure::{Instead, Seen, Stage, State};
 pub use expected_input::{Expected, Limit, Thing};
 pub use format::format;
 pub(crate) use keywords::{VERBS as ACTION_VERBS, kind_word, verb_place};
-pub use print::{OrOff, Percent, Us};
 pub use runner::{Caption, Invitation};
 pub(crate) use scheduler::Script;
-pub use syntax::{MAX_TEXT_BYTES, parse_action, parse_run_action, parse_time};
+pub use syntax::{MAX_TEXT_BYTES, OrOff, Percent, Us, parse_action, parse_run_action, parse_time};
 pub use translation::Translation;
 
 /// A parsed scenario: cluster settings, steps and expectations.

@@ -5,7 +5,7 @@
 
 use std::fmt::{self, Formatter};
 
-use super::print::Words;
+use super::syntax::Words;
 use super::{Order, Scenario};
 
 /// A translation of one string in a scenario.

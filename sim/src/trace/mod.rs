@@ -6,6 +6,12 @@
 //! other tools.
 //!
 //! This module does no I/O. JSON import and export need the `json` feature.
+//!
+//! - `observation` and `observer`: the observation type, and observing a simulated cluster.
+//! - `checker` and `observed_server`: the trace checker, and its reconstruction of each server.
+//! - `invariant` and `evidence`: the invariants, and the details of their results.
+//! - `json`: import, export and replay of JSON Lines.
+//! - `etcd`, `etcd_event` and `shiviz`: the formats of other tools.
 
 mod checker;
 mod etcd;

@@ -14,14 +14,17 @@
 //! assert_eq!(world.resolve(&Selector::Down), [ServerId(2)]);
 //! ```
 
-use raftworks_core::{Index, ServerId};
+use std::fmt;
+
+use raftworks_core::{
+    ChangeRefusal, ConfigError, ConfigurationError, Index, ServerId, TransferRefusal,
+};
 
 use crate::client::ReadMode;
 use crate::fault::Fault;
 use crate::net::link::LinkChange;
 use crate::net::message::MessageId;
 use crate::security::attack::Attack;
-use crate::world::refusal::Refusal;
 use crate::world::settings::{MemberSettings, Setting};
 
 /// An operation on the simulated cluster. Each action is recorded as one event.
@@ -424,4 +427,28 @@ pub enum Skipped {
     ClientBusy,
     /// The server refused the request.
     Refused(Refusal),
+}
+
+/// The reason why an administrative request was refused.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Refusal {
+    /// The server refused to transfer leadership.
+    Transfer(TransferRefusal),
+    /// The server refused the membership change.
+    Change(ChangeRefusal),
+    /// The requested members do not form a valid configuration.
+    Members(ConfigurationError),
+    /// The requested settings are invalid.
+    Settings(ConfigError),
+}
+
+impl fmt::Display for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Refusal::Transfer(refusal) => refusal.fmt(f),
+            Refusal::Change(refusal) => refusal.fmt(f),
+            Refusal::Members(error) => error.fmt(f),
+            Refusal::Settings(error) => error.fmt(f),
+        }
+    }
 }

@@ -9,8 +9,7 @@ use super::World;
 use crate::node::disk::{Disk, PendingWrite};
 use crate::node::host::{Host, members_of};
 use crate::node::raft::{NodeInput, NodeReply};
-use crate::world::action::{MemberChange, Selector, Skipped};
-use crate::world::refusal::Refusal;
+use crate::world::action::{MemberChange, Refusal, Selector, Skipped};
 use crate::world::settings::{MemberSettings, Setting};
 
 impl World {

@@ -4,14 +4,16 @@
 //! to those servers. Helpers that return `bool` report whether they changed anything, so that an
 //! action without effect is recorded as skipped.
 
-use raftworks_core::{HardState, ServerId, Time};
+use raftworks_core::ServerId;
 
-use super::World;
+use crate::fault::Fault;
 use crate::net::link::Link;
-use crate::net::message::{Address, Fate, MessageId};
-use crate::node::host::start_node;
+use crate::net::message::Address;
+use crate::node::host::Host;
 use crate::node::raft::{NodeInput, NodeReply};
-use crate::world::action::{Action, Author, MemberChange, Selector, Skipped};
+use crate::security::attack::Attack;
+use crate::world::World;
+use crate::world::action::{Action, Author, Hindrance, MemberChange, Selector, Skipped};
 use crate::world::event::EventKind;
 use crate::world::settings::MemberSettings;
 
@@ -205,98 +207,6 @@ impl World {
         something(did)
     }
 
-    pub(crate) fn crash(&mut self, place: usize) -> bool {
-        let now = self.now;
-        let host = &mut self.hosts[place];
-        if !host.up {
-            return false;
-        }
-        host.knew_committed = host.committed();
-        host.up = false;
-        host.paused = false;
-        let forgot = host.disk.lose_pending();
-        host.store = crate::node::kv_store::Store::default();
-        host.waiting.clear();
-        host.reading.clear();
-        // Buffered messages are released below and lost, because the receiver is down.
-        host.busy_until = now;
-        let backlog = std::mem::take(&mut host.backlog);
-        if forgot {
-            self.disk_is_another(place);
-        }
-        self.start_from_disk(place);
-        self.release_backlog(backlog, now);
-        true
-    }
-
-    pub(crate) fn restart(&mut self, place: usize) -> bool {
-        if self.hosts[place].up || !self.accept_disk(place) {
-            return false;
-        }
-        let host = &mut self.hosts[place];
-        host.up = true;
-        host.incarnation += 1;
-        self.start_from_disk(place);
-        if !self.settings.options.rules.never_any() {
-            // With rules disabled, a server may treat its whole log as committed and apply it
-            // before hearing from a leader.
-            self.drain_outputs(place);
-        }
-        true
-    }
-
-    pub(crate) fn start_from_disk(&mut self, place: usize) {
-        let host = &mut self.hosts[place];
-        let settings = &*self.settings;
-        host.node = start_node(
-            settings,
-            host.id,
-            host.incarnation,
-            &host.disk,
-            self.draw,
-            host.clock.shows(self.now),
-        );
-        host.applying = None;
-        host.set_pace(self.now, settings.pace_of(host.id));
-        self.checks
-            .restarted(host.id, host.seen(), host.node.configuration());
-    }
-
-    fn wipe(&mut self, place: usize) -> bool {
-        self.crash(place);
-        self.hosts[place].disk.wipe();
-        self.checks
-            .disk_replaced(self.hosts[place].id, HardState::default(), None, &[]);
-        self.start_from_disk(place);
-        true
-    }
-
-    fn pause(&mut self, place: usize) -> bool {
-        let host = &mut self.hosts[place];
-        let news = host.up && !host.paused;
-        host.paused |= news;
-        news
-    }
-
-    pub(crate) fn resume(&mut self, place: usize) -> bool {
-        let now = self.now;
-        let host = &mut self.hosts[place];
-        let news = std::mem::take(&mut host.paused);
-        let backlog = std::mem::take(&mut host.backlog);
-        self.release_backlog(backlog, now);
-        news
-    }
-
-    /// Schedules the messages buffered during a pause for immediate delivery.
-    fn release_backlog(&mut self, backlog: Vec<u32>, now: Time) {
-        for slot in backlog {
-            if let Some(flight) = self.queue.get_mut(slot) {
-                flight.ends_at = now;
-                self.queue.reschedule(slot);
-            }
-        }
-    }
-
     fn start_election(&mut self, place: usize, input: NodeInput) -> bool {
         let host = &self.hosts[place];
         if !host.up || host.paused || host.node.is_leader() || !host.node.may_campaign() {
@@ -305,125 +215,49 @@ impl World {
         self.drive(place, input) == NodeReply::Accepted
     }
 
-    /// Cuts all links between `servers` and the other servers, leaving other links unchanged.
-    fn isolate(&mut self, servers: &[ServerId]) -> Result<(), Skipped> {
-        let ids = self.hosts.iter().map(|host| host.id);
-        let others: Vec<ServerId> = ids.filter(|id| !servers.contains(id)).collect();
-        let mut did = false;
-        for (&server, &other) in servers
-            .iter()
-            .flat_map(|a| others.iter().map(move |b| (a, b)))
-        {
-            for (from, to) in [(server, other), (other, server)] {
-                let link = self.link_mut(Address::Server(from), Address::Server(to));
-                did |= !std::mem::replace(&mut link.cut, true);
-                link.flaps = None;
-                link.look_again();
-            }
-        }
-        something(did)
-    }
-
-    fn partition(&mut self, groups: &Groups) -> Result<(), Skipped> {
-        if let [alone] = groups.as_slice() {
-            return self.isolate(alone);
-        }
-        let group_of = |server: ServerId| groups.iter().position(|g| g.contains(&server));
-        let ids: Vec<ServerId> = self.hosts.iter().map(|host| host.id).collect();
-        let mut did = false;
-        for &from in &ids {
-            for &to in ids.iter().filter(|&&to| to != from) {
-                let (Some(a), Some(b)) = (group_of(from), group_of(to)) else {
-                    continue;
-                };
-                let link = self.link_mut(Address::Server(from), Address::Server(to));
-                did |= link.cut != (a != b);
-                link.cut = a != b;
-                link.flaps = None;
-                link.look_again();
-            }
-        }
-        something(did)
-    }
-
-    pub(crate) fn on_message(
-        &mut self,
-        id: MessageId,
-        act: impl FnOnce(&mut World, u32) -> bool,
-    ) -> Result<(), Skipped> {
-        let slot = self.queue.find(id).ok_or(Skipped::NoSuchMessage(id))?;
-        something(act(self, slot))
-    }
-
-    fn drop_message(&mut self, slot: u32) -> bool {
-        for host in &mut self.hosts {
-            host.backlog.retain(|&other| other != slot);
-        }
-        self.take_flight(slot).is_some()
-    }
-
-    fn duplicate_message(&mut self, slot: u32) -> bool {
-        let Some(flight) = self.queue.get(slot) else {
-            return false;
+    /// Explains why an action had no effect. Returns [`SkipReason::NothingToDo`] if no precondition
+    /// failed.
+    fn why_nothing(&self, action: &Action, groups: &[Vec<ServerId>]) -> Skipped {
+        let servers = groups.first().into_iter().flatten();
+        let mut hosts = servers.filter_map(|&id| self.host(id));
+        let obstacle = match action {
+            Action::Abandon | Action::SendAgain { .. } => Some(Hindrance::NothingAsked),
+            Action::TimeOut(_) | Action::Campaign(_) => hosts.find_map(keeps_from_election),
+            Action::Pause(_) | Action::Resume(_) => hosts.find_map(is_down),
+            Action::Snapshot(_) => hosts
+                .next()
+                .map(|it| rests(it).unwrap_or(Hindrance::NothingApplied(it.id()))),
+            Action::Cut { .. } | Action::Fault(Fault::Clog { .. }) => match groups.concat()[..] {
+                [from, to] if from == to => Some(Hindrance::NoLink(from)),
+                _ => None,
+            },
+            Action::Attack(Attack::StealKeys(_) | Attack::Tap { .. }) => None,
+            Action::Attack(_) => Some(Hindrance::NoSuchMessage),
+            Action::Fault(Fault::RollBack(_)) => hosts.next().map(|h| Hindrance::NoCopy(h.id())),
+            _ => None,
         };
-        let (id, packet) = (flight.id, flight.packet.clone());
-        self.launch_copy(id, packet);
-        true
+        obstacle.map_or(Skipped::NothingToDo, Skipped::NotPossible)
     }
-
-    pub(crate) fn hold_message(&mut self, slot: u32) -> bool {
-        let now = self.now;
-        let waits = self.hosts.iter().any(|host| host.backlog.contains(&slot));
-        match self.queue.get_mut(slot) {
-            Some(flight) if flight.held_at.is_none() && !waits => {
-                flight.held_at = Some(now);
-                self.queue.suspend(slot);
-                true
-            }
-            _ => false,
-        }
-    }
-
-    /// Releases a held message, which continues from where it stopped. Its outcome is updated,
-    /// because the link may have been cut or restored in the meantime.
-    pub(crate) fn release_message(&mut self, slot: u32) -> bool {
-        let now = self.now;
-        let Some(flight) = self.queue.get(slot) else {
-            return false;
-        };
-        let Some(held_at) = flight.held_at else {
-            return false;
-        };
-        let cut = self.link_place(flight.id.from, flight.id.to);
-        let cut = self.links[cut].is_cut(now);
-        if let Some(flight) = self.queue.get_mut(slot) {
-            let delay_us = now.0 - held_at.0;
-            flight.held_at = None;
-            flight.clogged = false;
-            flight.sent_at = flight.sent_at.after_us(delay_us);
-            flight.arrives_at = flight.arrives_at.after_us(delay_us);
-            flight.ends_at = flight.ends_at.after_us(delay_us);
-            match (cut, flight.fate) {
-                (true, _) => {
-                    flight.fate = Fate::Cut;
-                    flight.ends_at = flight.ends_at.min(midway(flight)).max(now);
-                }
-                (false, Fate::Cut) => {
-                    flight.fate = Fate::Arrives;
-                    flight.ends_at = flight.arrives_at;
-                }
-                (false, _) => {}
-            }
-            self.queue.reschedule(slot);
-        }
-        true
-    }
-}
-
-fn midway(flight: &crate::net::message::Flight) -> Time {
-    Time(flight.sent_at.0 + (flight.arrives_at.0 - flight.sent_at.0) / 2)
 }
 
 pub(crate) fn something(did: bool) -> Result<(), Skipped> {
     did.then_some(()).ok_or(Skipped::NothingToDo)
+}
+
+fn is_down(host: &Host) -> Option<Hindrance> {
+    (!host.is_up()).then_some(Hindrance::Down(host.id()))
+}
+
+fn rests(host: &Host) -> Option<Hindrance> {
+    let is_paused = host.is_paused().then_some(Hindrance::Paused(host.id()));
+    is_down(host).or(is_paused)
+}
+
+fn keeps_from_election(host: &Host) -> Option<Hindrance> {
+    let id = host.id();
+    rests(host).or(match host.node() {
+        server if server.is_leader() => Some(Hindrance::Leads(id)),
+        server if !server.may_campaign() => Some(Hindrance::MayNotLead(id)),
+        _ => Some(Hindrance::Promised(id)),
+    })
 }

@@ -5,6 +5,20 @@
 //! deadlines, messages, then client timers. After each event, the world updates its digest and
 //! checks the safety properties.
 //!
+//! This module holds the event loop and the types that describe its inputs and outputs. The methods
+//! of [`World`] that simulate servers, the network, clients, faults and attacks are in the modules
+//! for those subjects.
+//!
+//! - [`settings`]: cluster settings and their defaults, such as the election timeout.
+//! - `rule`: the rules that can be disabled.
+//! - [`action`]: the actions that a user or scenario can perform.
+//! - `execute`, `admin` and `selector`: execution of actions, and resolution of their targets.
+//! - [`event`]: the record of one step.
+//! - `timers` and `upcoming`: the next wake-up times, and a preview of the pending events.
+//! - [`abort`]: reasons for ending a run early.
+//!
+//! # Examples
+//!
 //! Observing a world never affects it, and a clone continues exactly like the original:
 //!
 //! ```
@@ -26,24 +40,20 @@ pub mod action;
 mod admin;
 pub mod event;
 pub(crate) mod execute;
-mod found;
-mod hindrance;
-pub mod refusal;
 pub(crate) mod rule;
 mod selector;
 pub mod settings;
 mod timers;
 mod upcoming;
 
-pub use upcoming::{Coming, Upcoming};
-
 use std::sync::Arc;
 
 use raftworks_core::{Entry, ServerId, Time};
 
 use crate::check::coverage::Coverage;
-use crate::check::refinement::Spec;
-use crate::check::safety::Checks;
+use crate::check::history::History;
+use crate::check::refinement::{Departure, Spec};
+use crate::check::safety::{Checks, Linearizability, PROPERTIES, Property, Suspicion, Violation};
 use crate::client::Client;
 use crate::fault::Calm;
 use crate::net::link::Link;
@@ -56,11 +66,13 @@ use crate::replay::digest::Digest;
 use crate::rng::Draw;
 use crate::scenario::{Caption, Scenario, Script};
 use crate::security::attacker::Wire;
-use crate::world::abort::{Finding, MAX_EVENTS_AT_ONE_INSTANT};
-use crate::world::action::{Action, Author};
-use crate::world::event::{Event, EventKind};
-use crate::world::settings::ClusterSettings;
+use abort::{Finding, MAX_EVENTS_AT_ONE_INSTANT};
+use action::{Action, Author};
+use event::{Event, EventKind};
+use settings::ClusterSettings;
 use timers::Agenda;
+
+pub use upcoming::{Coming, Upcoming};
 
 /// The complete state of a simulated cluster: servers, network, clients and pending events.
 #[derive(Clone, Debug)]
@@ -224,6 +236,8 @@ impl World {
     ///
     /// `at` is clamped to lie between the last event and the next one. If the action fulfills the
     /// scenario's [`Invitation`], the scenario skips its default action and continues from here.
+    ///
+    /// [`Invitation`]: crate::Invitation
     pub fn act(&mut self, at: Time, action: Action) -> &Event {
         let latest = self.next_time().unwrap_or(at);
         self.set_now(at.min(latest).max(self.now));
@@ -478,5 +492,78 @@ impl World {
     pub(crate) fn link_mut(&mut self, from: Address, to: Address) -> &mut Link {
         let place = self.link_place(from, to);
         &mut self.links[place]
+    }
+}
+
+/// Results of checking the run.
+impl World {
+    /// Returns the property violations found so far.
+    pub fn violations(&self) -> &[Violation] {
+        self.checks.violations()
+    }
+
+    /// Returns warnings about violations that have become possible but have not occurred.
+    pub fn warnings(&self) -> &[Violation] {
+        self.checks.warnings()
+    }
+
+    /// Returns the number of times that `property` has been evaluated. If this is zero, the absence
+    /// of violations proves nothing.
+    pub fn evaluations(&self, property: Property) -> u64 {
+        self.checks.evaluations(property)
+    }
+
+    /// Returns the coverage of the run so far.
+    pub fn coverage(&self) -> Coverage {
+        let mut coverage = self.coverage.clone();
+        let evaluations = PROPERTIES.iter().map(|&p| self.checks.evaluations(p));
+        coverage.looked_at(evaluations);
+        coverage
+    }
+
+    /// Returns the history of client operations and their results.
+    pub fn history(&self) -> &History {
+        self.checks.history()
+    }
+
+    /// Returns the client responses that are inconsistent with the order of the log.
+    pub fn suspicions(&self) -> &[Suspicion] {
+        self.checks.suspicions()
+    }
+
+    /// Checks whether the client history so far is linearizable.
+    ///
+    /// Searches at most `budget` steps for each key whose responses are inconsistent with the order
+    /// of the log.
+    pub fn linearizability(&self, budget: u64) -> Linearizability {
+        self.checks.linearizability(budget)
+    }
+}
+
+/// Refinement checking against the specification.
+impl World {
+    /// Enables or disables checking each subsequent step against the specification. The check is
+    /// slow but does not affect the run.
+    pub fn set_refinement(&mut self, on: bool) {
+        self.spec = on.then(|| Box::new(Spec::new(&self.hosts)));
+    }
+
+    /// Returns whether refinement checking is enabled.
+    pub fn refines(&self) -> bool {
+        self.spec.is_some()
+    }
+
+    /// Returns the first steps that violated the specification. Empty while refinement checking is
+    /// disabled.
+    pub fn departures(&self) -> &[Departure] {
+        self.spec.as_ref().map_or(&[], |spec| spec.departures())
+    }
+
+    /// Checks the event that just ended against the specification, if enabled.
+    fn refine(&mut self) {
+        if let Some(mut spec) = self.spec.take() {
+            spec.observe(self);
+            self.spec = Some(spec);
+        }
     }
 }

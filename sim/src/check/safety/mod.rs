@@ -35,7 +35,6 @@ mod sessions;
 mod state;
 mod state_machines;
 mod violation;
-mod words;
 mod write_once_map;
 
 use raftworks_core::{Configuration, Index, ServerId, Term, Time};

@@ -1,4 +1,6 @@
-//! Parsers for actions, server selectors and message IDs.
+//! Parses and prints actions, server selectors and message IDs.
+
+use std::fmt::{self, Display, Formatter};
 
 use raftworks_core::{Index, ServerId, Term};
 
@@ -6,17 +8,20 @@ use super::Parsed;
 use super::attack::{attack, is_passing};
 use super::fault::{crash, fault};
 use super::option::{members, quorums, switched};
-use super::value::{is_name, number, or_off, percentage, spread, time, value_text};
+use super::value::{
+    OrOff, Percent, Us, Value, Words, is_name, number, or_off, percentage, spread, time, value_text,
+};
 use crate::client::{ClientId, ReadMode};
 use crate::net::link::LinkChange;
 use crate::net::message::{Address, MessageId};
+use crate::replay::run::RunAction;
 use crate::scenario::expected_input::{Limit, Thing};
 use crate::scenario::keywords::{
-    FAULT_VERBS, KINDS, LINK_WORDS, NOTHING, READ_MODES, SELECTORS, VERBS,
+    FAULT_VERBS, KINDS, LINK_WORDS, NOTHING, READ_MODES, SELECTORS, VERBS, word_for,
 };
 use crate::scenario::lexer::{Line, Token};
 use crate::scenario::validate::Mentioned;
-use crate::world::action::{Action, MemberChange, Selector};
+use crate::world::action::{Action, Hindrance, MemberChange, Selector, Skipped};
 use crate::world::settings::MAX_SERVERS;
 
 pub(super) fn action(line: &mut Line<'_>) -> Parsed<Action> {
@@ -319,4 +324,255 @@ pub(super) fn server(line: &mut Line<'_>) -> Parsed<ServerId> {
     let id = line.need((Limit::Server, MAX_SERVERS), is_server)?;
     line.mention(Mentioned::Server(id));
     Ok(id)
+}
+
+impl Display for Action {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            Action::Crash(who) => write!(f, "crash {who}"),
+            Action::Restart(who) => write!(f, "restart {who}"),
+            Action::Pause(who) => write!(f, "pause {who}"),
+            Action::Resume(who) => write!(f, "resume {who}"),
+            Action::TimeOut(who) => write!(f, "timeout {who}"),
+            Action::Campaign(who) => write!(f, "campaign {who}"),
+            Action::Cut { from, to } => write!(f, "cut {from} -> {to}"),
+            Action::Restore { from, to } => write!(f, "restore {from} -> {to}"),
+            Action::SetLink { from, to, change } => write!(f, "set {from} -> {to} {change}"),
+            Action::Partition(groups) => {
+                f.write_str(if groups.len() == 1 {
+                    "isolate"
+                } else {
+                    "partition"
+                })?;
+                for (place, group) in groups.iter().enumerate() {
+                    if place > 0 {
+                        f.write_str(" |")?;
+                    }
+                    for who in group {
+                        write!(f, " {who}")?;
+                    }
+                }
+                Ok(())
+            }
+            Action::Heal => f.write_str("heal"),
+            Action::Settle => f.write_str("settle"),
+            Action::TakeOver => f.write_str("take-over"),
+            Action::Write { key, value, to } => {
+                write!(f, "write {}={}", Value(key), Value(value))?;
+                match to {
+                    Some(to) => write!(f, " to {to}"),
+                    None => Ok(()),
+                }
+            }
+            Action::Read { key, mode, to } => {
+                let mode = word_for(&READ_MODES, mode);
+                write!(f, "read {} {mode}", Value(key))?;
+                write_target(f, " to ", to.as_ref())
+            }
+            Action::CompareAndSet {
+                key,
+                expected,
+                value,
+                to,
+            } => {
+                write!(f, "cas {} ", Value(key))?;
+                match expected.as_deref() {
+                    None => f.write_str(NOTHING)?,
+                    Some(NOTHING) => Words(NOTHING).fmt(f)?,
+                    Some(expected) => Value(expected).fmt(f)?,
+                }
+                write!(f, " {}", Value(value))?;
+                write_target(f, " to ", to.as_ref())
+            }
+            Action::SendAgain { to } => {
+                f.write_str("duplicate request")?;
+                write_target(f, " to ", to.as_ref())
+            }
+            Action::Abandon => f.write_str("abandon"),
+            Action::Transfer { to, by } => {
+                write!(f, "transfer {to}")?;
+                write_target(f, " by ", by.as_ref())
+            }
+            Action::Change { change, by } => {
+                change.fmt(f)?;
+                write_target(f, " by ", by.as_ref())
+            }
+            Action::Snapshot(who) => write!(f, "snapshot {who}"),
+            Action::Wipe(who) => write!(f, "wipe {who}"),
+            Action::Readmit(who) => write!(f, "readmit {who}"),
+            Action::ForceMembers { members, on } => write!(f, "force members {members} on {on}"),
+            Action::Switch(setting) => write!(f, "switch {setting}"),
+            Action::Drop(id) => write!(f, "drop {id}"),
+            Action::Duplicate(id) => write!(f, "duplicate {id}"),
+            Action::Hold(id) => write!(f, "hold {id}"),
+            Action::Release(id) => write!(f, "release {id}"),
+            Action::Fault(fault) => fault.fmt(f),
+            Action::Attack(attack) => attack.fmt(f),
+        }
+    }
+}
+
+impl Action {
+    /// Returns the keyword that starts this action in scenario syntax.
+    pub fn verb(&self) -> &'static str {
+        let text = self.to_string();
+        let first = text.split(' ').next();
+        let known = VERBS.iter().find(|verb| first == Some(**verb));
+        known.copied().unwrap_or_default()
+    }
+}
+
+/// Writes `word` and the selector, if there is one.
+fn write_target(f: &mut Formatter<'_>, word: &str, who: Option<&Selector>) -> fmt::Result {
+    who.map_or(Ok(()), |who| write!(f, "{word}{who}"))
+}
+
+impl Display for MemberChange {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            MemberChange::AddVoter(id) => write!(f, "add voter {id}"),
+            MemberChange::AddLearner(id) => write!(f, "add learner {id}"),
+            MemberChange::AddWitness(id) => write!(f, "add witness {id}"),
+            MemberChange::Remove(id) => write!(f, "remove {id}"),
+            MemberChange::Leave => f.write_str("leave"),
+            MemberChange::Quorums(quorums) => {
+                write!(f, "quorums {} {}", quorums.election, quorums.commit)
+            }
+            MemberChange::Replace { members, stay } => {
+                let stay = if *stay { " stay" } else { "" };
+                write!(f, "reconfigure {members}{stay}")
+            }
+        }
+    }
+}
+
+/// Formats the ID as, for example, `append 3 from 2 to 5 in term 4`.
+impl Display for MessageId {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let kind = word_for(&KINDS, &self.kind);
+        write!(
+            f,
+            "{kind} {} from {} to {}",
+            self.number,
+            End(self.from),
+            End(self.to)
+        )?;
+        match (self.from, self.to) {
+            (Address::Server(_), Address::Server(_)) => write!(f, " in term {}", self.term),
+            _ => Ok(()),
+        }
+    }
+}
+
+struct End(Address);
+
+impl Display for End {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self.0 {
+            Address::Server(id) => id.fmt(f),
+            Address::Client(client) => write!(f, "client {}", client.0),
+        }
+    }
+}
+
+impl Display for LinkChange {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let mut parts = Vec::new();
+        parts.extend(self.latency.map(|latency| format!("latency {latency}")));
+        parts.extend(self.loss_ppm.map(|ppm| format!("loss {}", Percent(ppm))));
+        let duplicate = self.duplicate_ppm;
+        parts.extend(duplicate.map(|ppm| format!("duplicate {}", Percent(ppm))));
+        let corrupt = self.corrupt_ppm;
+        parts.extend(corrupt.map(|ppm| format!("corrupt {}", Percent(ppm))));
+        parts.extend(self.jitter_us.map(|us| format!("jitter {}", Us(us))));
+        let stragglers = self.stragglers;
+        parts.extend(stragglers.map(|(ppm, by)| format!("stragglers {} {by}", Percent(ppm))));
+        parts.extend(
+            self.bandwidth
+                .map(|bytes| format!("bandwidth {}", OrOff(bytes))),
+        );
+        let capacity = self.capacity.map(u64::from);
+        parts.extend(capacity.map(|most| format!("capacity {}", OrOff(most))));
+        f.write_str(&parts.join(" "))
+    }
+}
+
+impl Display for Selector {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            Selector::Server(id) => id.fmt(f),
+            Selector::Named(name) => f.write_str(name),
+            Selector::With(index) => write!(f, "with {index}"),
+            Selector::Without(index) => write!(f, "without {index}"),
+            Selector::Several(all) => {
+                let words: Vec<String> = all.iter().map(ToString::to_string).collect();
+                f.write_str(&words.join(" "))
+            }
+            word => f.write_str(word_for(&SELECTORS, word)),
+        }
+    }
+}
+
+/// Formats the event index, time and action, as in `812 at 1204511us crash 3`.
+impl Display for RunAction {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "{} at {} {}", self.number, Us(self.time.0), self.action)
+    }
+}
+
+impl Display for Skipped {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            Skipped::Nobody(who) => {
+                write!(f, "\u{201c}{who}\u{201d} matches no server at this time")
+            }
+            Skipped::Several(who) => write!(
+                f,
+                "\u{201c}{who}\u{201d} means several servers now, and members change one by one"
+            ),
+            Skipped::NoSuchServer(id) => write!(f, "there is no server {id}"),
+            Skipped::NoSuchMessage(id) => write!(f, "there is no message {id} on its way"),
+            Skipped::NothingToDo => f.write_str("the action would change nothing"),
+            Skipped::NotPossible(obstacle) => obstacle.fmt(f),
+            Skipped::Unreadable(id) => write!(
+                f,
+                "the disk of server {id} has a record that fails its checksum: it must not start \
+                 from it"
+            ),
+            Skipped::ClientBusy => f.write_str("too many requests are pending"),
+            Skipped::Refused(refusal) => refusal.fmt(f),
+        }
+    }
+}
+
+impl Display for Hindrance {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            Hindrance::Down(id) => write!(f, "server {id} is down"),
+            Hindrance::Paused(id) => write!(f, "server {id} is paused"),
+            Hindrance::Leads(id) => {
+                write!(f, "server {id} is the leader and has no election timer")
+            }
+            Hindrance::Promised(id) => write!(
+                f,
+                "server {id} starts no election while its leader’s lease may run"
+            ),
+            Hindrance::NothingApplied(id) => write!(
+                f,
+                "server {id} has applied nothing new, or knows no members yet"
+            ),
+            Hindrance::NoLink(id) => write!(f, "server {id} has no link to itself"),
+            Hindrance::TooFewMayLead => write!(
+                f,
+                "the servers that may lead do not form a quorum, so recovery is not guaranteed"
+            ),
+            Hindrance::MayNotLead(id) => {
+                write!(f, "server {id} may not lead, and starts no election")
+            }
+            Hindrance::NoCopy(id) => write!(f, "there is no copy of the disk of server {id}"),
+            Hindrance::NothingAsked => f.write_str("your client has no pending request"),
+            Hindrance::NoSuchMessage => f.write_str("there is no matching message"),
+            Hindrance::NotSigned => f.write_str("no administrator has signed it"),
+        }
+    }
 }

@@ -1,15 +1,18 @@
-//! Parsers for the actions of a network attacker.
+//! Parses and prints the actions of a network attacker.
+
+use std::fmt::{self, Display, Formatter};
 
 use raftworks_core::Term;
 
 use super::Parsed;
 use super::action::{member_change, one_way, selector};
-use super::value::{number, value_text};
+use super::value::{Value, number, value_text};
 use crate::net::message::MessageKind;
 use crate::scenario::expected_input::{Limit, Thing};
 use crate::scenario::keywords::{KINDS, kind_word};
 use crate::scenario::lexer::{Line, Token};
 use crate::security::attack::{Attack, FORGED_KINDS, Lie, Passing};
+use crate::security::protection::Protection;
 
 /// Keywords that start a membership change.
 const CHANGES: [&str; 5] = ["add", "remove", "reconfigure", "leave", "quorums"];
@@ -93,4 +96,46 @@ fn lie(line: &mut Line<'_>) -> Parsed<(Passing, Lie)> {
         lie.committed = line.take_word("committed");
     }
     Ok((message, lie))
+}
+
+impl Display for Attack {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            Attack::Tap { from, to } => write!(f, "tap {from} -> {to}"),
+            Attack::Replay(message) => write!(f, "replay {message}"),
+            Attack::Redirect { message, to } => write!(f, "redirect {message} to {to}"),
+            Attack::Alter { message, lie } => write!(f, "alter {message}{lie}"),
+            Attack::Forge { message, lie } => write!(f, "forge {message}{lie}"),
+            Attack::ForgeChange(change) => write!(f, "forge {change}"),
+            Attack::Hold(message) => write!(f, "hold {message}"),
+            Attack::Release(message) => write!(f, "release {message}"),
+            Attack::StealKeys(who) => write!(f, "steal-keys {who}"),
+            Attack::RenewKeys => f.write_str("renew-keys"),
+        }
+    }
+}
+
+impl Display for Passing {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let kind = kind_word(self.kind);
+        write!(f, "{kind} from {} to {}", self.from, self.to)
+    }
+}
+
+impl Display for Lie {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        if let Some(term) = self.term {
+            write!(f, " in term {term}")?;
+        }
+        if let Some((key, value)) = &self.entry {
+            write!(f, " entry {}={}", Value(key), Value(value))?;
+        }
+        f.write_str(if self.committed { " committed" } else { "" })
+    }
+}
+
+impl Display for Protection {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())
+    }
 }

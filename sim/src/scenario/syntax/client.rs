@@ -1,13 +1,15 @@
-//! Parser for `client` lines, which configure a client's workload.
+//! Parses and prints `client` lines, which configure a client's workload.
+
+use std::fmt::{self, Display, Formatter};
 
 use super::action::server;
-use super::value::{percentage, span, time};
+use super::value::{Percent, Us, percentage, span, time};
 use super::{Parsed, checked};
 use crate::client::workload::{ClientSettings, MAX_KEYS};
 use crate::rng::MILLION;
 use crate::scenario::error::nearest;
 use crate::scenario::expected_input::{Limit, Thing};
-use crate::scenario::keywords::{CLIENT_WORDS, READ_MODES, SPREADS};
+use crate::scenario::keywords::{CLIENT_WORDS, READ_MODES, SPREADS, word_for};
 use crate::scenario::lexer::Line;
 
 /// Default limit on the concurrent operations of an open-loop client.
@@ -91,4 +93,39 @@ fn keys(line: &mut Line<'_>, client: &mut ClientSettings) -> Parsed<()> {
     client.keys = line.need(expected, |word| word.parse().ok().filter(fits))?;
     client.spread = one_of(line, &SPREADS).unwrap_or(client.spread);
     Ok(())
+}
+
+impl Display for ClientSettings {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let plain = ClientSettings::default();
+        match self.open {
+            None => write!(f, "pause {}", self.pause)?,
+            Some(most) => write!(f, "every {} outstanding {most}", self.pause)?,
+        }
+        write!(f, " timeout {}", Us(self.timeout_us))?;
+        if let Some(server) = self.near {
+            write!(f, " near {server}")?;
+        }
+        if (self.keys, self.spread) != (plain.keys, plain.spread) {
+            let spread = word_for(&SPREADS, &self.spread);
+            write!(f, " keys {} {spread}", self.keys)?;
+        }
+        if self.reads_ppm > 0 || self.read_mode != plain.read_mode {
+            let mode = word_for(&READ_MODES, &self.read_mode);
+            write!(f, " reads {} {mode}", Percent(self.reads_ppm))?;
+        }
+        if self.cas_ppm > 0 {
+            write!(f, " cas {}", Percent(self.cas_ppm))?;
+        }
+        if !self.retry {
+            f.write_str(" retry off")?;
+        }
+        if self.duplicate_ppm > 0 {
+            write!(f, " duplicate {}", Percent(self.duplicate_ppm))?;
+        }
+        if self.abandon_ppm > 0 {
+            write!(f, " abandon {}", Percent(self.abandon_ppm))?;
+        }
+        Ok(())
+    }
 }

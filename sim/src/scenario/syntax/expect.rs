@@ -1,16 +1,18 @@
-//! Parser for `expect` lines: a condition, the servers it applies to, and a time constraint.
+//! Parses and prints `expect` lines: a condition, the servers it applies to, and a time constraint.
+
+use std::fmt::{self, Display, Formatter};
 
 use raftworks_core::{Index, Term, Time};
 
 use super::action::{selector, server};
 use super::option::servers;
 use super::step::trigger;
-use super::value::{number, time, value_text};
+use super::value::{Us, Value, number, time, value_text};
 use super::{Parsed, checked, terms};
 use crate::check::safety::{PROPERTIES, Property};
 use crate::scenario::error::{ParseError, nearest};
 use crate::scenario::expected_input::{Limit, Thing};
-use crate::scenario::keywords::{CONDITIONS, COUNTS};
+use crate::scenario::keywords::{CONDITIONS, COUNTS, word_for};
 use crate::scenario::lexer::{Line, Token};
 use crate::scenario::validate::Mentioned;
 use crate::scenario::{Condition, Expectation, Timing, Where};
@@ -187,4 +189,70 @@ fn place(line: &mut Line<'_>) -> Parsed<Where> {
         return Ok(Where::Exactly(count, selector(line)?));
     }
     Ok(Where::Every(selector(line)?))
+}
+
+impl Display for Expectation {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let condition = &self.condition;
+        let (word, from, to) = match self.timing {
+            Timing::By(time) => return write!(f, "expect {condition} by {}", Us(time.0)),
+            Timing::At(time) => return write!(f, "expect {condition} at {}", Us(time.0)),
+            Timing::Always { from, to } => ("always ", from, to),
+            Timing::Never { from, to } => ("never ", from, to),
+            Timing::During { from, to } => ("", from, to),
+        };
+        let (from, to) = (Us(from.0), Us(to.0));
+        write!(f, "expect {word}{condition} from {from} to {to}")
+    }
+}
+
+impl Display for Condition {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            Condition::Leader(Selector::All) => f.write_str("leader"),
+            Condition::Leader(who) => write!(f, "leader {who}"),
+            Condition::Committed { index, at } => write!(f, "commit {index}{at}"),
+            Condition::Value { key, value, at } => {
+                write!(f, "{}={}{at}", Value(key), Value(value))
+            }
+            Condition::Log { server, terms } => {
+                write!(f, "log {server}:")?;
+                terms.iter().try_for_each(|term| write!(f, " {term}"))
+            }
+            Condition::Converged => f.write_str("converged"),
+            Condition::Term(term) => write!(f, "term {term}"),
+            Condition::Voters(voters) => {
+                f.write_str("voters")?;
+                voters.iter().try_for_each(|id| write!(f, " {id}"))
+            }
+            Condition::Joint => f.write_str("joint"),
+            Condition::Answer { key, value } => {
+                write!(f, "answer {}={}", Value(key), Value(value))
+            }
+            Condition::Violated { property, also } => {
+                write!(f, "violates {}", property.key())?;
+                f.write_str(if also.is_empty() { "" } else { " also" })?;
+                let mut also = also.iter().map(|other| other.key());
+                also.try_for_each(|word| write!(f, " {word}"))
+            }
+            Condition::ViolatedAny => f.write_str("violates any"),
+            Condition::Happens {
+                how_often,
+                times,
+                what,
+            } => write!(f, "{} {times} {what}", word_for(&COUNTS, how_often)),
+        }
+    }
+}
+
+impl Display for Where {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            Where::Any(Selector::All) => Ok(()),
+            Where::Any(who) => write!(f, " on any {who}"),
+            Where::Every(who) => write!(f, " on {who}"),
+            Where::Exactly(count, who) => write!(f, " on exactly {count} of {who}"),
+            Where::Majority => f.write_str(" on majority"),
+        }
+    }
 }

@@ -1,8 +1,12 @@
-//! Line-oriented recursive-descent parser for the scenario language.
+//! Parser and printer of the scenario language.
 //!
-//! This module contains the entry points and parses the cluster settings. Each line is parsed
-//! independently and yields at most one syntax error, with its position and the expected input.
-//! References between lines are validated afterwards.
+//! The parser is line-oriented and uses recursive descent. Each line is parsed independently and
+//! yields at most one syntax error, with its position and the expected input. References between
+//! lines are validated afterwards. The printer consists of `Display` implementations, whose output
+//! parses back to an equivalent value.
+//!
+//! This file contains the entry points and the cluster settings. Each submodule parses and prints
+//! one construct.
 
 mod action;
 mod attack;
@@ -15,16 +19,10 @@ mod translation;
 mod value;
 
 use std::borrow::Cow;
+use std::fmt::{self, Display, Formatter};
 
 use raftworks_core::{ServerId, Term};
 
-use self::action::{action, ends, link_change, server};
-use self::client::client;
-use self::expect::expectation;
-use self::option::{heartbeat, members, option, own, rule};
-use self::step::step;
-use self::translation::{told_by, translation};
-use self::value::{number, percentage, span, spread, time, words};
 use super::error::ParseError;
 use super::expected_input::{Expected, Limit, Thing};
 use super::keywords::{SINGLE, STATEMENTS};
@@ -33,9 +31,17 @@ use super::validate::{Mention, Mentioned, check};
 use super::{InitialLink, Scenario};
 use crate::replay::run::RunAction;
 use crate::world::action::Action;
-use crate::world::settings::{ClusterSettings, InitialLog, MAX_SERVERS};
+use crate::world::settings::{ClusterSettings, InitialLog, MAX_SERVERS, Setting};
+use action::{action, ends, link_change, server};
+use client::client;
+use expect::expectation;
+use option::{heartbeat, members, option, own, rule};
+use step::step;
+use translation::{told_by, translation};
+use value::{number, percentage, span, spread, time, words};
 
-pub use self::value::parse_time;
+pub(super) use self::value::Words;
+pub use self::value::{OrOff, Percent, Us, parse_time};
 
 /// Maximum size of the input text, in bytes.
 pub const MAX_TEXT_BYTES: usize = 64 * 1024;
@@ -361,4 +367,61 @@ fn terms(line: &mut Line<'_>) -> Parsed<Vec<Term>> {
         terms.push(Term(term));
     }
     Ok(terms)
+}
+
+impl Display for Scenario {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        writeln!(f, "title {}", Words(&self.title))?;
+        self.write_translations(f, &[&self.title])?;
+        writeln!(f, "about {}", Words(&self.about))?;
+        self.write_translations(f, &[&self.about])?;
+        writeln!(f, "seed {}", self.seed)?;
+        writeln!(f, "until {}", Us(self.until.0))?;
+        cluster(f, &self.cluster)?;
+        for link in &self.links {
+            writeln!(f, "link {} -> {} {}", link.from, link.to, link.change)?;
+        }
+        for step in &self.steps {
+            writeln!(f, "{step}")?;
+            self.write_translations(f, &step.order.texts())?;
+        }
+        for expectation in &self.expectations {
+            writeln!(f, "{expectation}")?;
+        }
+        Ok(())
+    }
+}
+
+fn cluster(f: &mut Formatter<'_>, cluster: &ClusterSettings) -> fmt::Result {
+    writeln!(f, "servers {}", cluster.servers)?;
+    writeln!(f, "election-timeout {}", cluster.election_timeout)?;
+    writeln!(f, "heartbeat {}", Us(cluster.heartbeat_us))?;
+    writeln!(f, "latency {}", cluster.link.latency)?;
+    writeln!(f, "loss {}", Percent(cluster.link.loss_ppm))?;
+    writeln!(f, "duplicate {}", Percent(cluster.link.duplicate_ppm))?;
+    writeln!(f, "disk {}", cluster.disk)?;
+    if let Some(members) = &cluster.members {
+        writeln!(f, "members {members}")?;
+    }
+    for setting in cluster.changed_options() {
+        match setting {
+            Setting::Rule(..) | Setting::Own(..) => writeln!(f, "{setting}")?,
+            _ => writeln!(f, "option {setting}")?,
+        }
+    }
+    if let Some(name) = cluster.application {
+        writeln!(f, "application {name}")?;
+    }
+    for client in &cluster.clients {
+        writeln!(f, "client {client}")?;
+    }
+    for log in &cluster.logs {
+        write!(f, "log {}:", log.server)?;
+        log.terms.iter().try_for_each(|term| write!(f, " {term}"))?;
+        match log.term {
+            Some(term) => writeln!(f, " term {term}")?,
+            None => writeln!(f)?,
+        }
+    }
+    Ok(())
 }

@@ -1,17 +1,19 @@
-//! Parsers for cluster membership and Raft options.
+//! Parses and prints cluster membership, Raft options and per-server overrides.
+
+use std::fmt::{self, Display, Formatter};
 
 use raftworks_core::{Backoff, Quorums, Rule as CoreRule, ServerId};
 
 use super::action::server;
-use super::value::{number, percentage, span, time};
+use super::value::{Percent, Us, number, percentage, span, time};
 use super::{Parsed, checked};
 use crate::scenario::expected_input::{Expected, Limit, Thing};
-use crate::scenario::keywords::{LIMITS, OPTIONS, OWN};
+use crate::scenario::keywords::{LIMITS, OPTIONS, OWN, word_for};
 use crate::scenario::lexer::Line;
 use crate::scenario::validate::Mentioned;
 use crate::security::protection::PROTECTIONS;
 use crate::world::rule::Rule;
-use crate::world::settings::{MAX_SERVERS, MemberSettings, Own, Setting};
+use crate::world::settings::{MAX_SERVERS, MemberSettings, Own, Setting, Span};
 
 /// Parses a configuration, such as `1 2 3 learners 4 witnesses 3 quorums 2 2`.
 pub(super) fn members(line: &mut Line<'_>) -> Parsed<MemberSettings> {
@@ -211,4 +213,85 @@ fn backoff(line: &mut Line<'_>) -> Parsed<Backoff> {
     } else {
         Backoff::Both { min_us, max_us }
     })
+}
+
+impl Display for MemberSettings {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let list = |ids: &[ServerId]| {
+            let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
+            ids.join(" ")
+        };
+        f.write_str(&list(&self.voters))?;
+        for (word, ids) in [("learners", &self.learners), ("witnesses", &self.witnesses)] {
+            if !ids.is_empty() {
+                write!(f, " {word} {}", list(ids))?;
+            }
+        }
+        match self.quorums {
+            Some(quorums) => write!(f, " quorums {} {}", quorums.election, quorums.commit),
+            None => Ok(()),
+        }
+    }
+}
+
+/// Formats the option and its value, such as `pre-vote on`.
+impl Display for Setting {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match *self {
+            Setting::PreVote(on) => write!(f, "pre-vote {}", on_off_keyword(on)),
+            Setting::CheckQuorum(on) => write!(f, "check-quorum {}", on_off_keyword(on)),
+            Setting::CheckDisk(on) => write!(f, "check-disk {}", on_off_keyword(on)),
+            Setting::Stickiness(on) => write!(f, "stickiness {}", on_off_keyword(on)),
+            Setting::CatchUp(on) => write!(f, "catch-up {}", on_off_keyword(on)),
+            Setting::Lease(None) => f.write_str("lease off"),
+            Setting::Lease(Some(drift)) => write!(f, "lease drift {}", Percent(drift)),
+            Setting::Backoff(Backoff::Redraw) => f.write_str("backoff redraw"),
+            Setting::Backoff(Backoff::Exponential) => f.write_str("backoff exponential"),
+            Setting::Backoff(Backoff::CandidateRange { min_us, max_us }) => {
+                write!(f, "backoff candidates {}", Span::between(min_us, max_us))
+            }
+            Setting::Backoff(Backoff::Both { min_us, max_us }) => {
+                write!(f, "backoff both {}", Span::between(min_us, max_us))
+            }
+            Setting::Batch(entries) => write!(f, "batch {entries}"),
+            Setting::Window(messages) => write!(f, "window {messages}"),
+            Setting::Snapshots(None) => f.write_str("snapshots off"),
+            Setting::Snapshots(Some(every)) => write!(f, "snapshots {every}"),
+            Setting::Trailing(entries) => write!(f, "trailing {entries}"),
+            Setting::Chunk(bytes) => write!(f, "chunk {bytes}"),
+            Setting::Priority(server, priority) => write!(f, "priority {server} {priority}"),
+            Setting::ReadTimeout(us) => write!(f, "read-timeout {}", Us(us)),
+            Setting::Limit(limit, most) => {
+                write!(f, "limit {} {most}", word_for(&LIMITS, &limit))
+            }
+            Setting::Apply(us) => write!(f, "apply {}", Us(us)),
+            Setting::Load(us) => write!(f, "load {}", Us(us)),
+            Setting::Own(server, own) => write!(f, "server {server} {own}"),
+            Setting::Rule(rule, on) => write!(f, "rule {} {}", rule.name(), on_off_keyword(on)),
+            Setting::ElectionTimeout(span) => write!(f, "election-timeout {span}"),
+            Setting::Heartbeat(us) => write!(f, "heartbeat {}", Us(us)),
+            Setting::Protection(protection) => write!(f, "protection {protection}"),
+        }
+    }
+}
+
+/// Formats the override without its server, such as `campaign off`.
+impl Display for Own {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match *self {
+            Own::ElectionTimeout(span) => Setting::ElectionTimeout(span).fmt(f),
+            Own::Heartbeat(us) => Setting::Heartbeat(us).fmt(f),
+            Own::PreVote(on) => Setting::PreVote(on).fmt(f),
+            Own::CheckQuorum(on) => Setting::CheckQuorum(on).fmt(f),
+            Own::Stickiness(on) => Setting::Stickiness(on).fmt(f),
+            Own::Apply(us) => Setting::Apply(us).fmt(f),
+            Own::Load(us) => Setting::Load(us).fmt(f),
+            Own::Rule(rule, on) => write!(f, "rule {} {}", rule.name(), on_off_keyword(on)),
+            Own::Campaign(on) => write!(f, "campaign {}", on_off_keyword(on)),
+        }
+    }
+}
+
+fn on_off_keyword(on: bool) -> &'static str {
+    if on { "on" } else { "off" }
 }

@@ -1,5 +1,6 @@
-//! Parser for steps: the lines that start with `at`, `when` or `then`.
+//! Parses and prints steps: the lines that start with `at`, `when` or `then`.
 
+use std::fmt::{self, Display, Formatter};
 use std::sync::Arc;
 
 use raftworks_core::Index;
@@ -7,10 +8,10 @@ use raftworks_core::Index;
 use super::Parsed;
 use super::action::{action, selector};
 use super::fault::some_time;
-use super::value::{is_name, number, time, words};
+use super::value::{Us, Words, is_name, number, time, words};
 use crate::client::ClientId;
 use crate::scenario::expected_input::Thing;
-use crate::scenario::keywords::{HAPPENINGS, ORDERS, REPLIES, TOPICS, VERBS};
+use crate::scenario::keywords::{HAPPENINGS, ORDERS, REPLIES, TOPICS, VERBS, word_for};
 use crate::scenario::lexer::Line;
 use crate::scenario::validate::Mentioned;
 use crate::scenario::{Happening, Order, Question, Step, Topic, Trigger, When};
@@ -185,4 +186,83 @@ fn question(line: &mut Line<'_>) -> Parsed<Question> {
         right,
         because: words(line)?,
     })
+}
+
+impl Display for Trigger {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let (plain, index) = match self.what {
+            Happening::Commit(index) => (Happening::Commit(Index(0)), index),
+            Happening::Apply(index) => (Happening::Apply(Index(0)), index),
+            Happening::Reply(_) => (Happening::Reply(None), Index(0)),
+            other => (other, Index(0)),
+        };
+        f.write_str(word_for(&HAPPENINGS, &plain))?;
+        if index > Index(0) {
+            write!(f, " {index}")?;
+        }
+        if let Happening::Reply(Some(reply)) = self.what {
+            write!(f, " {}", word_for(&REPLIES, &reply))?;
+        }
+        if let Some(at) = &self.at {
+            write!(f, " by {at}")?;
+        }
+        match self.client {
+            Some(client) => write!(f, " for client {}", client.0),
+            None => Ok(()),
+        }
+    }
+}
+
+impl Display for Step {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        // A step must start with `at`, `when` or `then`, so an immediate step always needs `then`.
+        if self.then || self.when == When::Now {
+            f.write_str("then ")?;
+        }
+        match &self.when {
+            When::At(time) => write!(f, "at {} ", Us(time.0))?,
+            When::Every { from, every_us } => {
+                write!(f, "at {} every {} ", Us(from.0), Us(*every_us))?;
+            }
+            When::On(trigger) => write!(f, "when {trigger} ")?,
+            When::Now => {}
+        }
+        if self.delay_us > 0 {
+            write!(f, "after {} ", Us(self.delay_us))?;
+        }
+        match &self.order {
+            Order::Act(action) => action.fmt(f),
+            Order::Invite(action) => write!(f, "invite {action}"),
+            Order::Say { text, about, bet } => {
+                write!(f, "say {}", Words(text))?;
+                about_topic(f, *about)?;
+                bet.iter().try_for_each(|who| write!(f, " bet {who}"))
+            }
+            Order::Ask(question) => question.fmt(f),
+            Order::Remember(text) => write!(f, "remember {}", Words(text)),
+            Order::Name { who, name } => write!(f, "name {who} as {name}"),
+        }
+    }
+}
+
+fn about_topic(f: &mut Formatter<'_>, topic: Option<Topic>) -> fmt::Result {
+    let word = topic.map(|topic| word_for(&TOPICS, &topic));
+    word.iter().try_for_each(|word| write!(f, " about {word}"))
+}
+
+/// Formats the question as `ask "…" wrong "…" right "…" because "…"`.
+impl Display for Question {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "ask {}", Words(&self.text))?;
+        about_topic(f, self.about)?;
+        for (place, choice) in self.choices.iter().enumerate() {
+            let word = if place == self.right {
+                "right"
+            } else {
+                "wrong"
+            };
+            write!(f, " {word} {}", Words(choice))?;
+        }
+        write!(f, " because {}", Words(&self.because))
+    }
 }

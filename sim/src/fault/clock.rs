@@ -1,0 +1,25 @@
+//! Clock faults: drift and jumps.
+
+use crate::fault::ClockFault;
+use crate::world::World;
+
+impl World {
+    pub(super) fn clock_fault(&mut self, place: usize, fault: ClockFault) -> bool {
+        let now = self.now;
+        let clock = &mut self.hosts[place].clock;
+        let rate = clock.rate_permille();
+        match fault {
+            ClockFault::Rate(permille) => clock.set_rate(now, permille),
+            ClockFault::Ahead(us) => {
+                clock.jump(now, us, 0);
+                return true;
+            }
+            ClockFault::Back(us) => {
+                clock.jump(now, 0, us);
+                return true;
+            }
+            ClockFault::Right => clock.set_right(now),
+        }
+        rate != clock.rate_permille()
+    }
+}
