@@ -1,6 +1,7 @@
 //! Checks and tests that run in continuous integration and before a release.
 //!
-//! - [`check`]: formatting and lints, plus repository hygiene ([`tidy`]).
+//! - [`check`]: formatting and lints, plus repository hygiene ([`tidy`]) and the order of
+//!   imports ([`layers`]).
 //! - [`test`](mod@test): the test suite as a list of steps.
 //! - [`recipes`]: the book's embedding instructions.
 //! - [`deploy`]: the files that spread fuzzing over many machines.
@@ -8,6 +9,7 @@
 
 pub(crate) mod check;
 pub(crate) mod deploy;
+mod layers;
 pub(crate) mod recipes;
 pub(crate) mod release;
 pub(crate) mod reproducible;

@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
+use super::layers;
 use crate::Outcome;
 use crate::run::output;
 
@@ -22,30 +23,17 @@ fn forbidden() -> Vec<String> {
 /// What would make a run depend on the machine, below the page.
 const NOT_BELOW_WEB: [&str; 4] = ["HashMap", "HashSet", "std::time::Instant", "SystemTime"];
 
-/// The modules of the page, the lowest first. None imports a later one.
-const LAYERS: [&str; 7] = ["browser", "player", "ui", "panels", "rooms", "app", "api"];
-
-/// The higher module of the page that this line of a file names.
-fn climbs(file: &str, line: &str) -> Option<&'static str> {
-    let own = file.strip_prefix("web/src/")?.split(['/', '.']).next()?;
-    let mut higher = LAYERS.into_iter().skip_while(|it| *it != own).skip(1);
-    higher.find(|layer| {
-        let paths = line.split("crate::").skip(1);
-        let mut named = paths.flat_map(|path| match path.strip_prefix('{') {
-            Some(several) => several.split(", ").collect(),
-            None => vec![path],
-        });
-        named.any(|path| path.starts_with(layer))
-    })
-}
-
 /// Looks at every file that git knows or would take.
 pub(crate) fn check() -> Outcome {
     let mut list = Command::new("git");
     list.args(["ls-files", "--cached", "--others", "--exclude-standard"]);
     let files = output(&mut list).ok_or("git could not list the files")?;
-    let mut faults = Vec::new();
-    for file in files.lines().filter(|file| Path::new(file).is_file()) {
+    let existing: Vec<&str> = files
+        .lines()
+        .filter(|file| Path::new(file).is_file())
+        .collect();
+    let mut faults = layers::check(&existing);
+    for file in existing {
         let Ok(text) = std::fs::read_to_string(file) else {
             continue;
         };
@@ -92,9 +80,6 @@ fn look_at(file: &str, text: &str, faults: &mut Vec<String>) {
         {
             fault(number, format!("`{word}` must not stay"));
         }
-        if let Some(layer) = climbs(file, line) {
-            fault(number, format!("`{layer}` stands on this module"));
-        }
         let below_web = ["core/src/", "sim/src/"]
             .iter()
             .any(|room| file.starts_with(room));
@@ -131,13 +116,5 @@ mod tests {
         assert!(left_out("sim/tests/new.rs") && left_out("sim/tests/new/main.rs"));
         assert!(!left_out("sim/tests/why.rs") && !left_out("sim/tests/digests.rs"));
         assert!(!left_out("view/tests/new.rs"));
-    }
-
-    #[test]
-    fn imports_of_the_page_go_one_way() {
-        let from_ui = |line| climbs("web/src/ui/time.rs", line);
-        assert_eq!(from_ui("crate::rooms::learn::open()"), Some("rooms"));
-        assert_eq!(from_ui("use crate::{browser, panels};"), Some("panels"));
-        assert_eq!(from_ui("use crate::player::Player;"), None);
     }
 }
