@@ -1,25 +1,24 @@
-// Stands guard outside the WebAssembly instance. When our own code panics, the
-// instance is never called again; the reader sees what happened, the link that
-// reproduces it, and a button that goes on from the last good moment in a fresh
-// instance.
+// Crash handler that runs outside the WebAssembly instance. After a panic or trap, it stops all
+// calls into the instance and shows a dialog with the error, a link to the last good state and a
+// button that resumes from that state in a new instance.
 (() => {
   "use strict";
-  // The page begins with the first chapter, before the program is there. Whoever comes for
-  // something else, or read further, is not shown that.
-  const readTo = () => {
+  // The loading placeholder shows the first chapter. Hide it if the URL or the user's saved
+  // progress leads somewhere else.
+  const savedChapter = () => {
     try {
       return localStorage.getItem("raftworks-chapter");
     } catch {
       return null;
     }
   };
-  if (location.hash.length > 1 || (readTo() ?? "one-leader") !== "one-leader") {
+  if (location.hash.length > 1 || (savedChapter() ?? "one-leader") !== "one-leader") {
     document.documentElement.dataset.opens = "elsewhere";
   }
 
-  let lastGood = "";
-  // What is said. The instance teaches the words of its language while it lives.
-  let words = [
+  let lastGoodLink = "";
+  // Dialog text. The app replaces it with the current locale's strings by calling `teach`.
+  let strings = [
     "Raftworks stopped",
     "This is a bug of ours, not of your cluster. Nothing that you did is lost.",
     "This link brings back the last good moment; please send it along when you report this:",
@@ -27,7 +26,7 @@
     "Go on from the last good moment",
     "Start over",
   ];
-  let down = false;
+  let hasCrashed = false;
 
   const element = (tag, properties, ...children) => {
     const node = Object.assign(document.createElement(tag), properties);
@@ -35,70 +34,70 @@
     return node;
   };
 
-  // No event reaches what listens inside the dead instance any more.
-  const silence = () => {
+  // Keeps input events and animation frames from calling into the crashed instance.
+  const disableApp = () => {
     const types = ["click", "keydown", "keyup", "pointerdown", "pointermove", "pointerup",
       "pointercancel", "input", "change", "submit", "focusin", "visibilitychange", "hashchange"];
     for (const type of types) {
       const stop = (event) => {
-        const inside = event.target instanceof Element && event.target.closest(".guard");
-        if (!inside) event.stopImmediatePropagation();
+        const isInDialog = event.target instanceof Element && event.target.closest(".guard");
+        if (!isInDialog) event.stopImmediatePropagation();
       };
       window.addEventListener(type, stop, { capture: true });
     }
     window.requestAnimationFrame = () => 0;
   };
 
-  const goOn = (link) => {
+  const reloadAt = (link) => {
     window.location.replace(link);
-    // When only the fragment differs the browser loads nothing by itself.
+    // The browser does not reload if only the fragment has changed.
     window.location.reload();
   };
 
-  const fall = (message) => {
-    if (down) return;
-    down = true;
-    silence();
-    const link = lastGood || window.location.href;
+  const showCrashDialog = (message) => {
+    if (hasCrashed) return;
+    hasCrashed = true;
+    disableApp();
+    const link = lastGoodLink || window.location.href;
     const start = new URL(window.location.href);
     start.hash = "";
-    const [head, what, where, name, on, over] = words;
-    const box = element("div", { className: "guard" },
-      element("h1", { textContent: head }),
-      element("p", { textContent: what }),
+    const [title, explanation, linkHint, linkLabel, resumeLabel, restartLabel] = strings;
+    const dialog = element("div", { className: "guard" },
+      element("h1", { textContent: title }),
+      element("p", { textContent: explanation }),
       element("pre", { textContent: message }),
-      element("p", { textContent: where }),
-      element("input", { type: "text", readOnly: true, value: link, ariaLabel: name }),
+      element("p", { textContent: linkHint }),
+      element("input", { type: "text", readOnly: true, value: link, ariaLabel: linkLabel }),
       element("div", { className: "actions" },
-        element("button", { className: "button", id: "go-on", type: "button", textContent: on, onclick: () => goOn(link) }),
-        element("button", { className: "button", id: "start-over", type: "button", textContent: over, onclick: () => goOn(start.href) })));
-    box.setAttribute("role", "alertdialog");
-    box.setAttribute("aria-label", head);
+        element("button", { className: "button", id: "go-on", type: "button", textContent: resumeLabel, onclick: () => reloadAt(link) }),
+        element("button", { className: "button", id: "start-over", type: "button", textContent: restartLabel, onclick: () => reloadAt(start.href) })));
+    dialog.setAttribute("role", "alertdialog");
+    dialog.setAttribute("aria-label", title);
     const app = document.getElementById("app");
     if (app) app.replaceChildren();
-    document.body.append(element("main", {}, box));
-    box.querySelector("#go-on").focus();
+    document.body.append(element("main", {}, dialog));
+    dialog.querySelector("#go-on").focus();
   };
 
   window.raftworksGuard = {
     keep: (link) => {
-      if (down) return;
-      lastGood = link;
+      if (hasCrashed) return;
+      lastGoodLink = link;
       window.dispatchEvent(new Event("raftworks:change"));
     },
-    teach: (text) => { words = text.split("\n"); },
-    panicked: (message) => fall(message),
-    isDown: () => down,
+    teach: (text) => { strings = text.split("\n"); },
+    panicked: (message) => showCrashDialog(message),
+    isDown: () => hasCrashed,
   };
 
-  // A trap without a panic, such as an exhausted stack.
-  const trapped = (error) => error instanceof WebAssembly.RuntimeError;
+  // Catch traps that bypass the panic hook, such as a stack overflow.
+  const isTrap = (error) => error instanceof WebAssembly.RuntimeError;
   window.addEventListener("error", (event) => {
-    if (trapped(event.error)) fall(String(event.error));
-    if (down) event.preventDefault();
+    if (isTrap(event.error)) showCrashDialog(String(event.error));
+    if (hasCrashed) event.preventDefault();
   });
   window.addEventListener("unhandledrejection", (event) => {
-    if (trapped(event.reason)) fall(String(event.reason));
-    if (down) event.preventDefault();
+    if (isTrap(event.reason)) showCrashDialog(String(event.reason));
+    if (hasCrashed) event.preventDefault();
   });
 })();
