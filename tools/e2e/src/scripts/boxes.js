@@ -1,18 +1,19 @@
-// What never moves but when members or views change: where the sentence begins, the frame of
-// the picture, the servers, the transport, the bar.
+// Returns the positions of the caption, the cluster view, the servers, the playback controls and
+// the timeline. Used to detect layout shifts: these may move only when the membership or the view
+// changes.
 const round = (...numbers) => numbers.map(Math.round).join(" ");
 const boxes = {};
-const note = (name, selector, of) => {
+const record = (name, selector, format) => {
   const box = document.querySelector(selector)?.getBoundingClientRect();
-  if (box?.width) boxes[name] = of(box);
+  if (box?.width) boxes[name] = format(box);
 };
-const whole = (box) => round(box.left, box.top, box.width, box.height);
-note("the first line", ".say", (box) => round(box.left, box.top));
-note("the picture", ".picture", whole);
-note("the transport", ".transport", whole);
-note("the bar", ".bar", whole);
+const bounds = (box) => round(box.left, box.top, box.width, box.height);
+record("the first line", ".say", (box) => round(box.left, box.top));
+record("the picture", ".picture", bounds);
+record("the transport", ".transport", bounds);
+record("the bar", ".bar", bounds);
 for (const { dataset } of document.querySelectorAll(".picture [data-key^=server]")) {
-  // A ring or a label more is no other place: its name stands in the middle.
-  note(dataset.key, `.picture [data-key="${dataset.key}"] .name`, (box) => round(box.left + box.width / 2, box.bottom));
+  // Measure the server's name, because its bounding box changes with its timer ring and labels.
+  record(dataset.key, `.picture [data-key="${dataset.key}"] .name`, (box) => round(box.left + box.width / 2, box.bottom));
 }
 return boxes;

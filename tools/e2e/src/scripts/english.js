@@ -1,10 +1,9 @@
-// English words that are left in a German page. Names stay English and are marked so; the
-// language of scenarios is one of its own,
-// and so are the names that an error offers.
+// Returns up to 12 untranslated English strings on a German page. Skips code, scenario keywords,
+// elements marked with another `lang`, and the keywords that an error message suggests.
 const english = /(?<![\w-])(the|and|are|with|not|you|your|this|that|from|has|have|it|its|to|of|by|is|entry|entries|votes?|leads?|leader's|answers?|reads?|writes?|cut|undo|play|nobody|nothing|server's|heartbeat timeout|election|committed|client's|log's|term's|switch|rules?|save|show|close|done|waits?|down|paused|selected|event)(?![\w-])/i;
 const skipped = "textarea, pre, kbd, code, script, noscript, [lang]:not(html):not([lang=de]), [data-part=offers]";
 const found = new Set();
-const look = (text) => {
+const check = (text) => {
   const match = text?.replace(/eines von .*|Election Safety/gs, "").match(english);
   if (match) found.add(`English: ${match[0]} in ${text.trim().slice(0, 90)}`);
 };
@@ -12,7 +11,7 @@ const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_ELEMENT 
 for (let node = walker.nextNode(); node; node = walker.nextNode()) {
   const isText = node.nodeType === Node.TEXT_NODE;
   if ((isText ? node.parentElement : node).closest(skipped)) continue;
-  if (isText) look(node.data);
-  else for (const name of ["title", "aria-label", "placeholder", "aria-valuetext"]) look(node.getAttribute(name));
+  if (isText) check(node.data);
+  else for (const name of ["title", "aria-label", "placeholder", "aria-valuetext"]) check(node.getAttribute(name));
 }
 return [...found].slice(0, 12);

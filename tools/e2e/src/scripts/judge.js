@@ -1,68 +1,69 @@
-// What is wrong with the page as it is seen: small letters, labels that touch, small
-// targets, and what does not fit. How large a target must be depends on what presses it.
-const isShown = (it) => it.checkVisibility({ visibilityProperty: true, opacityProperty: true }) && it.getClientRects().length > 0;
-const name = (it) => {
-  const { does, action, part, tab, key } = it.dataset;
-  const says = does ?? action ?? part ?? tab ?? key ?? it.getAttribute("aria-label") ?? it.textContent.trim().slice(0, 30);
-  return `${it.tagName.toLowerCase()}.${it.getAttribute("class") ?? ""} ${says}`;
+// Returns the page's layout problems: tiny text, overlapping labels, small pointer targets and
+// overflow.
+const isShown = (element) => element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) && element.getClientRects().length > 0;
+const describe = (element) => {
+  const { does, action, part, tab, key } = element.dataset;
+  const label = does ?? action ?? part ?? tab ?? key ?? element.getAttribute("aria-label") ?? element.textContent.trim().slice(0, 30);
+  return `${element.tagName.toLowerCase()}.${element.getAttribute("class") ?? ""} ${label}`;
 };
-const wrong = new Set();
-const room = document.documentElement.clientWidth;
+const problems = new Set();
+const viewportWidth = document.documentElement.clientWidth;
 
-// Letters.
+// Minimum font size.
 const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
 for (let text = walker.nextNode(); text; text = walker.nextNode()) {
-  const it = text.parentElement;
-  if (!text.data.trim() || !isShown(it) || it.closest(".hidden, noscript, option")) continue;
-  const size = parseFloat(getComputedStyle(it).fontSize) * (it.getScreenCTM?.()?.a ?? 1);
-  if (size < 10.95) wrong.add(`letters of ${size.toFixed(1)} px: ${name(it)}`);
+  const element = text.parentElement;
+  if (!text.data.trim() || !isShown(element) || element.closest(".hidden, noscript, option")) continue;
+  const size = parseFloat(getComputedStyle(element).fontSize) * (element.getScreenCTM?.()?.a ?? 1);
+  if (size < 10.95) problems.add(`letters of ${size.toFixed(1)} px: ${describe(element)}`);
 }
 
-// Labels of the picture and of the bar. What moves passes over them, and what is open lies
-// over them.
+// Overlapping labels in the cluster view and the timeline. Moving messages and open menus may cover
+// them.
 const labels = [];
-for (const it of document.querySelectorAll(".cluster text, .chart.worlds text, .bar text, .picture > .on:not(.verbs, .gate)")) {
-  if (!isShown(it) || it.closest(".message, .crowd")) continue;
-  const { left, top, right, bottom } = it.getBoundingClientRect();
-  // A box is higher than its letters.
-  const air = it.localName === "text" ? (bottom - top) * 0.18 : 0;
-  labels.push({ it, of: it.closest("[data-key], .beat") ?? it, left, right, top: top + air, bottom: bottom - air });
+for (const element of document.querySelectorAll(".cluster text, .chart.worlds text, .bar text, .picture > .on:not(.verbs, .gate)")) {
+  if (!isShown(element) || element.closest(".message, .crowd")) continue;
+  const { left, top, right, bottom } = element.getBoundingClientRect();
+  // The bounding box of SVG text is taller than its glyphs.
+  const leading = element.localName === "text" ? (bottom - top) * 0.18 : 0;
+  labels.push({ element, owner: element.closest("[data-key], .beat") ?? element, left, right, top: top + leading, bottom: bottom - leading });
 }
-for (const [place, a] of labels.entries()) {
-  for (const b of labels.slice(place + 1)) {
-    if (a.of === b.of) continue;
-    const across = Math.max(a.left, b.left) - Math.min(a.right, b.right);
-    const down = Math.max(a.top, b.top) - Math.min(a.bottom, b.bottom);
-    if (Math.max(across, down) < 2) wrong.add(`labels touch: “${a.it.textContent}” and “${b.it.textContent}”`);
+for (const [index, a] of labels.entries()) {
+  for (const b of labels.slice(index + 1)) {
+    if (a.owner === b.owner) continue;
+    const gapX = Math.max(a.left, b.left) - Math.min(a.right, b.right);
+    const gapY = Math.max(a.top, b.top) - Math.min(a.bottom, b.bottom);
+    if (Math.max(gapX, gapY) < 2) problems.add(`labels touch: “${a.element.textContent}” and “${b.element.textContent}”`);
   }
 }
 
-// Targets. In the picture, what is nearest is meant; in a sentence, a line is high enough.
-const least = matchMedia("(pointer: coarse)").matches ? 44 : 24;
-const pressed = "button, a[href], input, select, textarea, summary, [role=slider], [role=option]";
-for (const it of document.querySelectorAll(pressed)) {
-  if (!isShown(it) || it.closest("svg, .hidden") || it.disabled) continue;
-  const boxes = [it, ...(it.labels ?? [])].map((part) => part.getBoundingClientRect());
+// Minimum target size, which depends on the pointer type. Inline controls are exempt, and so is the
+// cluster view, where a click selects the nearest object.
+const minSize = matchMedia("(pointer: coarse)").matches ? 44 : 24;
+const controls = "button, a[href], input, select, textarea, summary, [role=slider], [role=option]";
+for (const element of document.querySelectorAll(controls)) {
+  if (!isShown(element) || element.closest("svg, .hidden") || element.disabled) continue;
+  const boxes = [element, ...(element.labels ?? [])].map((part) => part.getBoundingClientRect());
   const [width, height] = ["width", "height"].map((side) => Math.max(...boxes.map((box) => box[side])));
-  const inSentence = getComputedStyle(it).display.startsWith("inline") && it.closest("p, dd, li");
-  if (!inSentence && Math.min(width, height) < least - 0.5) {
-    wrong.add(`a target of ${Math.round(width)} by ${Math.round(height)}: ${name(it)}`);
+  const isInline = getComputedStyle(element).display.startsWith("inline") && element.closest("p, dd, li");
+  if (!isInline && Math.min(width, height) < minSize - 0.5) {
+    problems.add(`a target of ${Math.round(width)} by ${Math.round(height)}: ${describe(element)}`);
   }
 }
 
-// What does not fit.
-if (document.documentElement.scrollWidth > room) wrong.add(`the page is ${document.documentElement.scrollWidth} wide`);
-for (const it of document.querySelectorAll(".words, .facts, .dialog[open]")) {
-  if (isShown(it) && it.scrollWidth > it.clientWidth + 1) wrong.add(`${it.scrollWidth} in ${it.clientWidth}: ${name(it)}`);
+// Overflow.
+if (document.documentElement.scrollWidth > viewportWidth) problems.add(`the page is ${document.documentElement.scrollWidth} wide`);
+for (const element of document.querySelectorAll(".words, .facts, .dialog[open]")) {
+  if (isShown(element) && element.scrollWidth > element.clientWidth + 1) problems.add(`${element.scrollWidth} in ${element.clientWidth}: ${describe(element)}`);
 }
-for (const it of document.querySelectorAll(".facts:has(.panel-body)")) {
-  if (isShown(it) && it.clientHeight < 160) wrong.add(`a panel of ${it.clientHeight}: ${name(it)}`);
+for (const element of document.querySelectorAll(".facts:has(.panel-body)")) {
+  if (isShown(element) && element.clientHeight < 160) problems.add(`a panel of ${element.clientHeight}: ${describe(element)}`);
 }
-const scrolls = (it) => it && (["auto", "scroll"].includes(getComputedStyle(it).overflowX) || scrolls(it.parentElement));
-for (const it of document.querySelectorAll("button, summary, input, select, h1, h2")) {
-  const box = it.getBoundingClientRect();
-  if (isShown(it) && !it.closest(".hidden") && (box.left < -1 || box.right > room + 1) && !scrolls(it.parentElement)) {
-    wrong.add(`from ${Math.round(box.left)} to ${Math.round(box.right)}: ${name(it)}`);
+const scrolls = (element) => element && (["auto", "scroll"].includes(getComputedStyle(element).overflowX) || scrolls(element.parentElement));
+for (const element of document.querySelectorAll("button, summary, input, select, h1, h2")) {
+  const box = element.getBoundingClientRect();
+  if (isShown(element) && !element.closest(".hidden") && (box.left < -1 || box.right > viewportWidth + 1) && !scrolls(element.parentElement)) {
+    problems.add(`from ${Math.round(box.left)} to ${Math.round(box.right)}: ${describe(element)}`);
   }
 }
-return [...wrong];
+return [...problems];

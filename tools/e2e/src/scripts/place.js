@@ -1,33 +1,34 @@
-// Where the middle of an element is, as far as it is in sight, when it stands still: what
-// was pressed before may still be moving it. Of several, the one that is shown.
-const isShown = (it) => it.checkVisibility({ visibilityProperty: true }) && it.getClientRects().length > 0;
-const found = () => [...document.querySelectorAll(SELECTOR)].find(isShown);
-const middle = ({ left, top, right, bottom }) => [
+// Returns the center of the visible part of the first rendered element that matches the selector,
+// or null. Waits up to 30 frames for the element to stop moving, because an earlier click may still
+// be shifting the layout.
+const isShown = (element) => element.checkVisibility({ visibilityProperty: true }) && element.getClientRects().length > 0;
+const findVisible = () => [...document.querySelectorAll(SELECTOR)].find(isShown);
+const center = ({ left, top, right, bottom }) => [
   (Math.max(0, left) + Math.min(innerWidth, right)) / 2,
   (Math.max(0, top) + Math.min(innerHeight, bottom)) / 2,
 ];
-const isOnTop = (it) => {
-  const hit = document.elementFromPoint(...middle(it.getBoundingClientRect()));
-  return it.contains(hit) || !!hit?.contains(it);
+const isOnTop = (element) => {
+  const hit = document.elementFromPoint(...center(element.getBoundingClientRect()));
+  return element.contains(hit) || !!hit?.contains(element);
 };
-if (!found()) return null;
-// After a panic there are no frames to wait for.
-if (window.raftworksGuard?.isDown()) return middle(found().getBoundingClientRect());
-// In a row that is wider than its room, it may be cut off.
-const row = found().parentElement;
-if (row?.scrollWidth > row?.clientWidth + 1) found().scrollIntoView({ block: "nearest", inline: "nearest" });
-return new Promise((done) => {
-  let [frames, before] = [30, ""];
-  const look = () => {
-    const it = found();
-    if (!it) return done(null);
-    const { x, y, width, height } = it.getBoundingClientRect();
-    const now = [x, y, width, height].join();
-    if (frames-- === 0 || (now === before && isOnTop(it))) return done(middle(it.getBoundingClientRect()));
-    // What lies below something else, or out of sight, is brought into the middle.
-    if (now === before) it.scrollIntoView({ block: "center" });
-    before = now;
-    requestAnimationFrame(look);
+if (!findVisible()) return null;
+// The crash handler disables `requestAnimationFrame`.
+if (window.raftworksGuard?.isDown()) return center(findVisible().getBoundingClientRect());
+// The element may be clipped by a row that scrolls horizontally.
+const row = findVisible().parentElement;
+if (row?.scrollWidth > row?.clientWidth + 1) findVisible().scrollIntoView({ block: "nearest", inline: "nearest" });
+return new Promise((resolve) => {
+  let [framesLeft, previous] = [30, ""];
+  const poll = () => {
+    const element = findVisible();
+    if (!element) return resolve(null);
+    const { x, y, width, height } = element.getBoundingClientRect();
+    const current = [x, y, width, height].join();
+    if (framesLeft-- === 0 || (current === previous && isOnTop(element))) return resolve(center(element.getBoundingClientRect()));
+    // The element is covered or off screen, so scroll it into view.
+    if (current === previous) element.scrollIntoView({ block: "center" });
+    previous = current;
+    requestAnimationFrame(poll);
   };
-  look();
+  poll();
 });
