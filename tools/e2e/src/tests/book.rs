@@ -8,7 +8,7 @@ use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
     once(test(
-        "every_figure_of_the_book_lives",
+        "every_player_in_the_book_loads",
         "book/index.html",
         figures,
     )),

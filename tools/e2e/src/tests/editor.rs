@@ -9,28 +9,40 @@ use crate::driver::Kind;
 use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
-    test("errors_show_while_typing", "index.html", errors),
+    test("the_editor_shows_errors_while_typing", "index.html", errors),
     Test {
         // There, undoing is a command of the desktop's toolkit.
         not_in: &[(
             Kind::Webkit,
             "its driver does not press Ctrl+Z for the toolkit",
         )],
-        ..test("words_are_offered_and_taken", "index.html", offers)
+        ..test("the_editor_completes_keywords", "index.html", offers)
     },
     test(
-        "a_text_is_tidied_and_run_by_keyboard",
+        "a_scenario_can_be_formatted_and_run_by_keyboard",
         "index.html",
         keyboard,
     ),
-    test("what_was_typed_survives_closing", "index.html", draft),
-    test("a_text_is_saved_and_loaded_as_a_file", "index.html", files),
+    test(
+        "the_editor_keeps_its_draft_when_closed",
+        "index.html",
+        draft,
+    ),
+    test(
+        "a_scenario_can_be_saved_to_and_loaded_from_a_file",
+        "index.html",
+        files,
+    ),
     once(test(
-        "a_run_becomes_a_scenario_and_a_test",
+        "a_run_can_be_exported_as_a_scenario_and_a_test",
         "index.html",
         run_saved,
     )),
-    once(test("a_text_is_tried_with_many_seeds", "index.html", tried)),
+    once(test(
+        "a_scenario_can_be_run_with_many_seeds",
+        "index.html",
+        tried,
+    )),
 ];
 
 pub(super) const FIELD: &str = "document.querySelector('[data-part=scenario-text]')";

@@ -19,7 +19,7 @@ pub(super) const TESTS: &[Test] = &[
     test("element_follows_the_theme_of_the_page", HOST, theme),
     test("element_warns_about_harmless_attributes", HOST, harmless),
     test("element_shows_a_poster_until_it_is_clicked", HOST, poster),
-    test("element_waits_for_invitations_and_bets", HOST, invitations),
+    test("element_pauses_at_prompts_and_questions", HOST, invitations),
     test("element_takes_the_height_that_its_views_need", HOST, height),
     test("element_size_cannot_inject_styles", HOST, hostile_size),
     test(

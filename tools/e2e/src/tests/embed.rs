@@ -7,18 +7,18 @@ use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
     test(
-        "an_embed_starts_in_view_and_stops_out_of_view",
+        "an_embed_plays_only_while_it_is_visible",
         "host.html",
         manners,
     ),
-    test("an_author_has_a_lesson_of_their_own", HOST, element),
+    test("an_embed_plays_an_inline_scenario", HOST, element),
     test(
-        "a_question_leaves_the_keyboard_to_the_page_around_it",
+        "a_question_does_not_steal_focus_from_the_host_page",
         HOST,
         question,
     ),
     test(
-        "an_embed_with_a_wrong_address_says_so",
+        "an_embed_reports_an_unknown_scenario",
         "embed.html?scenario=nothing",
         wrong,
     ),

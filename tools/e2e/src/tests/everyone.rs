@@ -46,31 +46,47 @@ const fn main_views(name: &'static str, look: Look) -> Test {
 }
 
 pub(super) const TESTS: &[Test] = &[
-    every("every_view_on_a_laptop", Look::DESKTOP, in_english),
-    every("every_view_on_a_phone", Look::PHONE, in_english),
-    every("every_view_on_a_tablet_in_german", Look::TABLET, in_german),
-    main_views("main_views_on_a_laptop", Look::DESKTOP),
-    main_views("main_views_on_a_tablet", Look::TABLET),
+    every(
+        "every_view_is_accessible_on_a_laptop",
+        Look::DESKTOP,
+        in_english,
+    ),
+    every(
+        "every_view_is_accessible_on_a_phone",
+        Look::PHONE,
+        in_english,
+    ),
+    every(
+        "every_view_is_accessible_on_a_tablet_in_german",
+        Look::TABLET,
+        in_german,
+    ),
+    main_views("main_views_are_accessible_on_a_laptop", Look::DESKTOP),
+    main_views("main_views_are_accessible_on_a_tablet", Look::TABLET),
     main_views(
-        "main_views_on_a_phone",
+        "main_views_are_accessible_on_a_phone",
         Look {
             touch: false,
             ..Look::PHONE
         },
     ),
-    test("text_on_colours_is_read", "index.html", contrast),
     test(
-        "every_control_is_reached_by_tab",
+        "text_on_term_colors_has_enough_contrast",
+        "index.html",
+        contrast,
+    ),
+    test(
+        "every_control_is_reachable_with_the_tab_key",
         "index.html#v=2&scenario=leader-crash&at=224",
         tab,
     ),
     test(
-        "servers_and_messages_have_names",
+        "servers_and_messages_have_accessible_names",
         "index.html#v=2&scenario=leader-crash&at=224",
         names,
     ),
     test(
-        "another_language_leaves_the_run_alone",
+        "switching_the_language_preserves_the_run",
         "index.html#v=2&scenario=leader-crash&at=224",
         language,
     ),
@@ -80,7 +96,7 @@ pub(super) const TESTS: &[Test] = &[
             ..Look::DESKTOP
         },
         ..test(
-            "paper_shows_a_still_picture",
+            "printing_produces_one_page_in_light_colors",
             "index.html#v=2&scenario=leader-crash&at=224",
             paper,
         )

@@ -9,11 +9,15 @@ use crate::driver::Kind;
 use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
-    test("an_embed_shows_what_its_author_chose", HOST, views),
-    test("one_player_of_a_page_plays_at_a_time", HOST, turns),
-    test("six_players_cost_little_until_they_are_near", HOST, six),
     test(
-        "a_player_lives_in_strict_pages",
+        "an_embed_shows_only_the_configured_views_and_controls",
+        HOST,
+        views,
+    ),
+    test("starting_one_player_pauses_the_others", HOST, turns),
+    test("offscreen_players_load_nothing_and_stay_idle", HOST, six),
+    test(
+        "a_player_works_in_a_cross_origin_isolated_page",
         "isolated/host.html",
         strict,
     ),
@@ -23,7 +27,7 @@ pub(super) const TESTS: &[Test] = &[
             "there, 'self' in a policy allows nothing in a frame without rights: not even the page's own script",
         )],
         ..test(
-            "a_player_lives_in_a_frame_without_rights",
+            "a_player_works_in_a_sandboxed_iframe",
             "isolated/host.html",
             boxed,
         )

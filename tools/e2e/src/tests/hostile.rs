@@ -16,15 +16,31 @@ use crate::server::Server;
 const PLAYGROUND: &str = "unprotected/index.html#room=explore";
 
 pub(super) const TESTS: &[Test] = &[
-    once(test("hostile_links_stay_text", PLAYGROUND, links)),
-    once(test("hostile_settings_stay_text", PLAYGROUND, settings)),
-    once(test("hostile_traces_stay_text", PLAYGROUND, traces)),
     once(test(
-        "hostile_scenarios_stay_text_in_mdbook",
+        "hostile_links_cannot_inject_markup",
+        PLAYGROUND,
+        links,
+    )),
+    once(test(
+        "hostile_settings_cannot_inject_markup",
+        PLAYGROUND,
+        settings,
+    )),
+    once(test(
+        "hostile_traces_cannot_inject_markup",
+        PLAYGROUND,
+        traces,
+    )),
+    once(test(
+        "hostile_scenarios_cannot_inject_markup_into_mdbook",
         "host.html",
         book,
     )),
-    once(test("hostile_scenarios_stay_text_in_svg", "host.html", svg)),
+    once(test(
+        "hostile_scenarios_cannot_inject_markup_into_svg",
+        "host.html",
+        svg,
+    )),
 ];
 
 /// Defines `injected(root)`, which describes any markup that a payload has created, and

@@ -8,20 +8,56 @@ use crate::browser::{Browser, Step, check, equal};
 use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
-    once(test("how_many_may_fail", "index.html", how_many)),
-    test("how_fast_is_it", "index.html", how_fast),
-    test("how_long_without_a_leader", "index.html", how_long),
     once(test(
-        "an_experiment_is_found_again",
+        "the_quorum_lab_previews_and_applies_crashes",
+        "index.html",
+        how_many,
+    )),
+    test(
+        "the_performance_lab_compares_and_applies_settings",
+        "index.html",
+        how_fast,
+    ),
+    test(
+        "the_failover_lab_compares_and_applies_timeouts",
+        "index.html",
+        how_long,
+    ),
+    once(test(
+        "a_share_link_restores_an_experiment",
         "index.html",
         found_again,
     )),
-    test("which_timeouts_suit_it", "index.html", which_timeouts),
-    once(test("figure_16_is_measured_again", "index.html", figure)),
-    once(test("from_three_servers_to_five", "index.html", plan)),
-    once(test("less_than_a_majority", "index.html", less)),
-    test("with_raft_and_without", "index.html", worlds),
-    test("who_can_harm_it", "index.html", threats),
+    test(
+        "the_timeout_lab_recommends_timeouts_for_the_latency",
+        "index.html",
+        which_timeouts,
+    ),
+    once(test(
+        "the_failover_lab_reproduces_figure_16",
+        "index.html",
+        figure,
+    )),
+    once(test(
+        "the_quorum_lab_grows_a_cluster_from_three_to_five",
+        "index.html",
+        plan,
+    )),
+    once(test(
+        "the_quorum_lab_shows_that_minority_quorums_are_unsafe",
+        "index.html",
+        less,
+    )),
+    test(
+        "the_crdt_lab_shows_an_overdraft_only_without_raft",
+        "index.html",
+        worlds,
+    ),
+    test(
+        "the_threat_lab_shows_and_replays_attacks",
+        "index.html",
+        threats,
+    ),
 ];
 
 fn says(browser: &Browser<'_>, text: &str) -> Step {

@@ -8,13 +8,13 @@ use crate::browser::{Browser, Step, check, equal};
 use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
-    test("the_page_runs_without_a_connection", "index.html", offline),
+    test("the_playground_works_offline", "index.html", offline),
     test(
-        "a_new_version_comes_with_the_next_visit",
+        "an_update_takes_effect_on_the_next_visit",
         "index.html",
         update,
     ),
-    test("an_embed_keeps_nothing", "index.html", embed),
+    test("an_embed_bypasses_the_service_worker", "index.html", embed),
 ];
 
 /// A copy of the built page that may be changed, removed in the end.

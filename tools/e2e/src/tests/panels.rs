@@ -11,27 +11,75 @@ use crate::server::Server;
 const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
 
 pub(super) const TESTS: &[Test] = &[
-    test("events_are_listed_and_searched", RUN, events),
+    test(
+        "the_event_list_follows_the_playhead_and_is_searchable",
+        RUN,
+        events,
+    ),
     once(test("a_long_search_can_be_stopped", RUN, long_search)),
-    once(test("what_comes_next_can_come_now", RUN, coming)),
-    test("what_is_pointed_at_is_lit_everywhere", RUN, pointed),
-    test("the_sequence_is_moved_read_and_saved", RUN, sequence),
+    once(test(
+        "pending_messages_can_be_delivered_held_and_released",
+        RUN,
+        coming,
+    )),
+    test(
+        "hover_and_focus_highlight_a_server_in_other_views",
+        RUN,
+        pointed,
+    ),
+    test(
+        "the_sequence_diagram_can_be_zoomed_panned_and_exported",
+        RUN,
+        sequence,
+    ),
     Test {
         look: Look::PHONE,
-        ..test("the_sequence_by_touch", RUN, sequence_by_touch)
+        ..test(
+            "the_sequence_diagram_responds_to_touch",
+            RUN,
+            sequence_by_touch,
+        )
     },
-    once(test("two_branches_are_compared", RUN, compared)),
-    test("a_link_is_turned_by_dials_and_by_words", RUN, dials),
-    once(test("members_are_changed_by_joint_consensus", RUN, members)),
-    once(test("an_option_is_refused_with_its_reason", RUN, options)),
-    once(test("any_request_to_any_server", RUN, requests)),
-    test("what_would_stop_the_cluster_is_asked", RUN, gate),
     once(test(
-        "a_rule_is_taken_away_and_put_back",
+        "two_branches_can_be_compared_side_by_side",
+        RUN,
+        compared,
+    )),
+    test(
+        "a_network_link_can_be_configured_by_slider_and_text",
+        RUN,
+        dials,
+    ),
+    once(test(
+        "membership_can_be_changed_by_joint_consensus",
+        RUN,
+        members,
+    )),
+    once(test(
+        "the_options_panel_applies_changes_and_explains_errors",
+        RUN,
+        options,
+    )),
+    once(test(
+        "reads_and_writes_can_be_sent_to_a_chosen_server",
+        RUN,
+        requests,
+    )),
+    test(
+        "a_crash_that_would_lose_quorum_needs_confirmation",
+        RUN,
+        gate,
+    ),
+    once(test(
+        "a_run_fails_only_while_a_rule_is_disabled",
         "index.html",
         rule,
     )),
-    once(test("a_run_is_judged_as_a_whole", RUN, verdicts)),
+    once(test(
+        "linearizability_refinement_and_recovery_can_be_checked",
+        RUN,
+        verdicts,
+    )),
 ];
 
 /// Opens a text at this time, in *Explore*.

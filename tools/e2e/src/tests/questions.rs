@@ -8,17 +8,17 @@ use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
     test(
-        "a_question_stops_time_and_tells_what_was_right",
+        "a_question_pauses_playback_and_reveals_the_answer",
         "index.html#v=1&scenario=leader-crash",
         by_mouse,
     ),
     test(
-        "a_question_is_answered_by_keyboard",
+        "a_question_can_be_answered_by_keyboard",
         "index.html#v=1&scenario=leader-crash",
         by_keyboard,
     ),
     test(
-        "an_embed_asks_too",
+        "a_question_can_be_answered_in_an_embed",
         "embed.html?scenario=welcome&autoplay=0",
         embed,
     ),

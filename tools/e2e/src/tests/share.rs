@@ -7,15 +7,19 @@ use crate::browser::{Browser, Step, check, equal};
 use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
-    test(
-        "a_link_shows_the_same_cluster_at_the_same_moment",
+    test("a_share_link_restores_the_same_state", "index.html", link),
+    once(test(
+        "an_invalid_link_leaves_the_run_unchanged",
         "index.html",
-        link,
-    ),
-    once(test("a_bad_link_disturbs_nothing", "index.html", bad_link)),
-    once(test("a_link_leads_to_a_room", "index.html#room=labs", room)),
+        bad_link,
+    )),
+    once(test(
+        "a_link_selects_the_tab_and_presentation_mode",
+        "index.html#room=labs",
+        room,
+    )),
     test(
-        "a_panic_is_survived_at_the_last_good_moment",
+        "the_last_good_state_can_be_restored_after_a_panic",
         "index.html",
         panic,
     ),

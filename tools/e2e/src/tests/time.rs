@@ -8,27 +8,39 @@ use crate::browser::{Browser, Look, Step, check, equal};
 use crate::server::{SUB_FOLDER, Server};
 
 pub(super) const TESTS: &[Test] = &[
-    test("the_first_screen_is_calm_and_alive", "index.html", first),
-    test("sentences_stand_until_they_are_read", "index.html", read),
     test(
-        "time_moves_by_event_and_on_the_bar",
+        "the_first_screen_autoplays_and_has_few_controls",
+        "index.html",
+        first,
+    ),
+    test("captions_stay_long_enough_to_be_read", "index.html", read),
+    test(
+        "stepping_and_scrubbing_move_the_playhead",
         "index.html#v=2&scenario=leader-crash&at=224",
         moves,
     ),
     once(test(
-        "what_was_done_is_undone_and_done_again",
+        "an_action_can_be_undone_and_redone",
         "index.html#v=2&scenario=leader-crash&at=224",
         undo,
     )),
-    test("a_paused_page_asks_for_no_frames", "index.html", idle),
-    test("any_folder_will_do", "some/folder/index.html", folder),
+    test(
+        "a_paused_player_requests_no_animation_frames",
+        "index.html",
+        idle,
+    ),
+    test(
+        "the_playground_works_from_a_subdirectory",
+        "some/folder/index.html",
+        folder,
+    ),
     Test {
         look: Look {
             calm: true,
             ..Look::DESKTOP
         },
         ..test(
-            "motion_that_is_unwelcome_does_not_start",
+            "reduced_motion_disables_autoplay_and_animation",
             "index.html",
             calm,
         )

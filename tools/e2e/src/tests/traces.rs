@@ -11,27 +11,27 @@ use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
     test(
-        "a_run_is_saved_as_a_trace_and_opened_again",
+        "an_exported_trace_can_be_imported_again",
         "index.html#v=1&scenario=leader-crash",
         round_trip,
     ),
     once(test(
-        "a_trace_that_differs_leads_to_its_moment",
+        "a_diverging_trace_points_to_the_first_difference",
         "index.html#v=1&scenario=clean-election",
         differs,
     )),
     test(
-        "observations_are_walked_through_by_keyboard",
+        "an_external_trace_can_be_navigated_by_keyboard",
         "index.html",
         by_keyboard,
     ),
     once(test(
-        "a_trace_of_etcd_raft_is_shown_and_judged",
+        "an_etcd_raft_trace_is_displayed_and_checked",
         "index.html",
         etcd,
     )),
     once(test(
-        "what_is_no_trace_is_refused_in_the_readers_language",
+        "an_invalid_trace_gives_a_localized_error",
         "index.html?lang=de",
         garbage,
     )),
@@ -43,7 +43,7 @@ pub(super) const TESTS: &[Test] = &[
     Test {
         not_in: &[(Kind::Webkit, "its driver does not fill a field for files")],
         ..test(
-            "a_trace_is_chosen_or_dropped_as_a_file",
+            "a_trace_file_can_be_selected_or_dropped",
             "index.html",
             files,
         )

@@ -11,12 +11,16 @@ use crate::failure::Failure;
 use crate::server::Server;
 
 pub(super) const TESTS: &[Test] = &[
-    test("everything_by_mouse", "index.html", by_mouse),
+    test("every_task_can_be_done_by_mouse", "index.html", by_mouse),
     Test {
         look: Look::PHONE,
-        ..test("everything_by_touch", "index.html", by_touch)
+        ..test("every_task_can_be_done_by_touch", "index.html", by_touch)
     },
-    once(test("everything_by_keyboard", "index.html", by_keyboard)),
+    once(test(
+        "every_task_can_be_done_by_keyboard",
+        "index.html",
+        by_keyboard,
+    )),
 ];
 
 /// Server 3 is down, server 5 leads term 2, and everything stands still.
