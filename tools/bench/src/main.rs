@@ -7,11 +7,11 @@
 mod allocations;
 mod library;
 mod no_raft;
-mod ours;
 mod raft_io;
 mod raft_rs;
-mod table;
-mod work;
+mod raftworks;
+mod report;
+mod workload;
 
 use std::process::ExitCode;
 
@@ -21,13 +21,13 @@ fn main() -> ExitCode {
         // What callgrind runs: one piece of work of one library, so many times.
         [flag, library, work, times] if flag == "--once" => {
             let times = times.parse().unwrap_or(1);
-            match table::once(library, work, times) {
+            match report::once(library, work, times) {
                 Some(()) => ExitCode::SUCCESS,
                 None => ExitCode::from(2),
             }
         }
         [] => {
-            table::print();
+            report::print();
             ExitCode::SUCCESS
         }
         _ => {

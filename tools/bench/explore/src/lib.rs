@@ -2,7 +2,7 @@
 //! servers and their disks in `node`, the network in `model`, what must
 //! hold in `properties`, and within which bounds in `rooms`.
 
+pub mod cases;
 pub mod model;
 pub mod node;
 mod properties;
-pub mod rooms;

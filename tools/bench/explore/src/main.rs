@@ -10,9 +10,9 @@
 use std::process::ExitCode;
 use std::time::Instant;
 
+use explore::cases::{Room, rooms};
 use explore::model::Bounds;
 use explore::node::Disks;
-use explore::rooms::{Room, rooms};
 use stateright::{Checker, Expectation, Model};
 
 fn main() -> ExitCode {

@@ -10,21 +10,21 @@
 //! they have sent, judged by five. Where a rule makes no difference in the model, that
 //! is said, and found out by taking the same steps with it and without it.
 
-mod ours;
-mod score;
+mod fixed_config;
+mod fuzz;
+mod model_check;
+mod report;
 mod search;
-mod states;
-mod steady;
 
 use std::process::ExitCode;
 
 use raftworks_sim::Rule;
 use raftworks_sim::swarm::{self, Profile};
 
-use ours::Seeds;
-use score::{Row, Score, Summary};
+use fuzz::Seeds;
+use model_check::{BreadthFirst, Walks};
+use report::{Row, Score, Summary};
 use search::{Budget, Search};
-use states::{BreadthFirst, Walks};
 
 /// Ten minutes for all rules.
 const USUAL: Budget = Budget {
@@ -82,7 +82,7 @@ fn searches() -> [Box<dyn Search>; 5] {
     [
         seeds("swarm", swarm),
         seeds("fixed members", fixed),
-        seeds("steady weather", steady::scenario),
+        seeds("steady weather", fixed_config::scenario),
         Box::new(BreadthFirst),
         Box::new(Walks),
     ]
@@ -90,7 +90,7 @@ fn searches() -> [Box<dyn Search>; 5] {
 
 /// All searches for one rule, their starts interleaved.
 fn measure(rule: Rule, searches: &[Box<dyn Search>], budget: &Budget) -> Row {
-    let in_model = states::differs(rule);
+    let in_model = model_check::differs(rule);
     let starts = searches.iter().map(|search| {
         let matters = in_model || !search.in_model();
         if matters { search.starts(budget) } else { 0 }
@@ -120,7 +120,7 @@ fn main() -> ExitCode {
     if wish.only_swarm {
         searches.truncate(1);
     }
-    score::print_head(&searches, budget);
+    report::print_head(&searches, budget);
     let mut summary = Summary::default();
     for &rule in &wish.rules {
         let row = measure(rule, &searches, budget);

@@ -3,17 +3,17 @@
 //! one build for all: the copy in `target/mutants` holds every mistake under a
 //! number, and the environment says which one counts.
 
-mod change;
-mod judge;
+mod mutate;
 mod project;
+mod runner;
 mod subtle;
 
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::ExitCode;
 
-use change::Mutant;
-use judge::Verdict;
+use mutate::Mutant;
+use runner::Verdict;
 
 fn main() -> ExitCode {
     let mut asked: Vec<String> = std::env::args().skip(1).collect();
@@ -60,7 +60,7 @@ fn is_asked(mutant: &Mutant, asked: &[String]) -> bool {
 
 fn run(files: &[&str], asked: &[String]) -> Result<(), String> {
     let project = project::prepare(root()?, files)?;
-    let tests = judge::Tests::of(&project);
+    let tests = runner::Tests::of(&project);
     tests.pass_unbroken()?;
     println!(
         "{} mistakes, and {} that do not compile",

@@ -7,7 +7,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::change::{self, Mutant};
+use crate::mutate::{self, Mutant};
 
 pub type Outcome<T = ()> = Result<T, String>;
 
@@ -134,7 +134,7 @@ fn write(root: &Path, folder: &Path, files: &[&str], without: &[usize]) -> Outco
         let name = format!("core/src/{file}.rs");
         let text = read(&root.join(&name))?;
         // Each file has its own thousand, so that numbers stay as they are.
-        let changed = change::mutate(&name, &text, place * 1_000, without);
+        let changed = mutate::mutate(&name, &text, place * 1_000, without);
         let (text, mut found) = changed.map_err(|error| format!("{name}: {error}"))?;
         put(&folder.join(&name), &text)?;
         mutants.append(&mut found);

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use cpu_time::ThreadTime;
 
-use crate::{ours, theirs};
+use crate::{baselines, raftworks};
 
 /// How many nodes there are.
 pub const NODES: usize = 5;
@@ -71,9 +71,13 @@ pub fn print() -> Result<(), String> {
     let hour = Duration::from_secs(3_600);
     let minutes = Duration::from_secs(300);
     let rows = [
-        measure("raftworks: Raft, disks, all checks", hour, ours::idle)?,
-        measure("madsim 0.2.34: messages only", hour, theirs::madsim)?,
-        measure("turmoil 0.7.2: UDP messages only", minutes, theirs::turmoil)?,
+        measure("raftworks: Raft, disks, all checks", hour, raftworks::idle)?,
+        measure("madsim 0.2.34: messages only", hour, baselines::madsim)?,
+        measure(
+            "turmoil 0.7.2: UDP messages only",
+            minutes,
+            baselines::turmoil,
+        )?,
     ];
     for row in &rows {
         println!(

@@ -4,10 +4,10 @@
 //! ours runs Raft with its disks, and 24 checks after every event, which the others do
 //! not.
 
+mod baselines;
 mod heartbeats;
 mod memory;
-mod ours;
-mod theirs;
+mod raftworks;
 
 use std::process::ExitCode;
 
@@ -23,7 +23,7 @@ fn main() -> ExitCode {
             return ExitCode::FAILURE;
         }
     }
-    ours::print_commits();
+    raftworks::print_commits();
     memory::print();
     ExitCode::SUCCESS
 }

@@ -1,14 +1,14 @@
 //! Which mistakes the swarm finds, and how soon: one program holds them all, and plays
 //! random clusters with one of them at a time.
 
-mod mistakes;
+mod catalog;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::project::{self, Outcome};
-use mistakes::{MISTAKES, Mistake};
+use catalog::{MISTAKES, Mistake};
 
 /// The most seconds of one core that the search for a mistake takes.
 const SECONDS: u64 = 60;
@@ -18,7 +18,7 @@ const SECONDS_IN_VAIN: u64 = 10;
 /// The workspace of the program that plays seeds: small, so that it is built soon.
 const PLAYER: &str = r#"
 [workspace]
-members = ["watch"]
+members = ["fuzzer"]
 
 [profile.release]
 debug = false
@@ -113,7 +113,7 @@ fn build(root: &Path, files: &BTreeMap<&str, String>) -> Outcome<PathBuf> {
         project::put(&source(&folder, file), text)?;
     }
     let player = folder.join("tools/bench");
-    project::copy_folder(&root.join("tools/bench/watch"), &player.join("watch"))?;
+    project::copy_folder(&root.join("tools/bench/fuzzer"), &player.join("fuzzer"))?;
     project::put(&player.join("Cargo.toml"), PLAYER)?;
     project::put(
         &player.join("Cargo.lock"),
@@ -121,13 +121,13 @@ fn build(root: &Path, files: &BTreeMap<&str, String>) -> Outcome<PathBuf> {
     )?;
     let target = folder.join("target");
     let status = Command::new("cargo")
-        .args(["build", "--release", "--quiet", "--package", "watch"])
+        .args(["build", "--release", "--quiet", "--package", "fuzzer"])
         .env("RUSTFLAGS", "-A warnings")
         .env("CARGO_TARGET_DIR", &target)
         .current_dir(&player)
         .status();
     match status {
-        Ok(status) if status.success() => Ok(target.join("release/watch")),
+        Ok(status) if status.success() => Ok(target.join("release/fuzzer")),
         Ok(_) => Err("the core does not compile with these mistakes".to_owned()),
         Err(error) => Err(format!("cargo: {error}")),
     }

@@ -4,8 +4,8 @@
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
+use explore::cases::rooms;
 use explore::model::{Bounds, Cluster, Step};
-use explore::rooms::rooms;
 use raftworks_sim::Rule;
 use stateright::{Checker, Chooser, Expectation, HasDiscoveries, Model, Property, UniformChooser};
 

@@ -14,7 +14,7 @@ fn main() -> ExitCode {
     let words: Vec<String> = std::env::args().skip(1).collect();
     let numbers: Vec<u64> = words.iter().filter_map(|word| word.parse().ok()).collect();
     let &[first, seconds] = &numbers[..] else {
-        eprintln!("usage: watch FIRST-SEED SECONDS");
+        eprintln!("usage: fuzzer FIRST-SEED SECONDS");
         return ExitCode::from(2);
     };
     std::panic::set_hook(Box::new(|_| {}));

@@ -7,10 +7,10 @@ use cpu_time::ThreadTime;
 use crate::allocations;
 use crate::library::Library;
 use crate::no_raft::NoRaft;
-use crate::ours::Ours;
 use crate::raft_io::RaftIo;
 use crate::raft_rs::RaftRs;
-use crate::work::{self, ALL, Kind, Work};
+use crate::raftworks::Ours;
+use crate::workload::{self, ALL, Kind, Work};
 
 struct Row {
     library: &'static str,
@@ -35,9 +35,9 @@ pub fn once(library: &str, name: &str, times: u64) -> Option<()> {
 }
 
 fn run<L: Library>(work: &Work, times: u64) {
-    let mut cluster = work::begin::<L>(work);
+    let mut cluster = workload::begin::<L>(work);
     for round in 1..=times {
-        work::once(&mut cluster, work.kind, round);
+        workload::once(&mut cluster, work.kind, round);
     }
 }
 
@@ -91,11 +91,11 @@ pub fn print() {
 }
 
 fn measure<L: Library>(work: &Work, valgrind: bool) -> Row {
-    let mut cluster = work::begin::<L>(work);
+    let mut cluster = workload::begin::<L>(work);
     // Warm up: buffers that are kept are there.
     let warm = (work.times / 10).max(1);
     for round in 1..=warm {
-        work::once(&mut cluster, work.kind, round);
+        workload::once(&mut cluster, work.kind, round);
     }
     let (before, messages) = (allocations::so_far(), cluster.messages());
     let mut times: Vec<f64> = Vec::new();
@@ -103,7 +103,7 @@ fn measure<L: Library>(work: &Work, valgrind: bool) -> Row {
         let start = ThreadTime::now();
         let each = (work.times / 5).max(1);
         for round in 1..=each {
-            work::once(&mut cluster, work.kind, part * each + round);
+            workload::once(&mut cluster, work.kind, part * each + round);
         }
         let spent = start.elapsed().as_nanos() as f64;
         times.push(spent / (each * work.operations) as f64);
