@@ -1,15 +1,15 @@
-//! Counts what is allocated.
+//! A global allocator that counts heap allocations.
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
-struct Counting;
+struct CountingAllocator;
 
 static COUNT: AtomicU64 = AtomicU64::new(0);
 static BYTES: AtomicU64 = AtomicU64::new(0);
 
-// SAFETY: everything is left to the system's allocator.
-unsafe impl GlobalAlloc for Counting {
+// SAFETY: every call is forwarded unchanged to the system allocator.
+unsafe impl GlobalAlloc for CountingAllocator {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         COUNT.fetch_add(1, Relaxed);
         BYTES.fetch_add(layout.size() as u64, Relaxed);
@@ -28,9 +28,9 @@ unsafe impl GlobalAlloc for Counting {
 }
 
 #[global_allocator]
-static ALLOCATOR: Counting = Counting;
+static ALLOCATOR: CountingAllocator = CountingAllocator;
 
-/// How often, and how many bytes, since the program began.
-pub fn so_far() -> (u64, u64) {
+/// Returns the number of allocations and the bytes allocated since the program started.
+pub fn totals() -> (u64, u64) {
     (COUNT.load(Relaxed), BYTES.load(Relaxed))
 }

@@ -1,40 +1,41 @@
-//! What every library is asked to do, in the same order, by the same loop.
+//! The interface through which the benchmark drives each Raft library.
 
-/// A cluster of servers 1, 2, … of one library, with a queue of messages that
-/// are delivered in the order in which they were sent. Stores are in memory and
-/// complete at once. Nothing happens before it is asked for.
+/// A cluster of servers, numbered from 1, built on one Raft library.
+///
+/// Messages are delivered in FIFO order. Storage is in memory, and writes complete immediately. The
+/// cluster makes progress only when one of these methods is called.
 pub trait Library {
-    /// What it is called in the table.
+    /// Name shown in the report.
     const NAME: &'static str;
 
-    /// Servers that know one another.
+    /// Creates a cluster with the given number of voters.
     fn new(servers: usize) -> Self;
 
-    /// Lets server `id` start an election.
+    /// Makes server `id` start an election.
     fn campaign(&mut self, id: usize);
 
-    /// Proposes this many commands of this size to server `id`, in the way that
-    /// the library recommends for many.
+    /// Proposes `commands` commands of `bytes` bytes each to server `id`, using the library's
+    /// recommended way of batching.
     fn propose(&mut self, id: usize, commands: usize, bytes: usize);
 
-    /// A tick of all servers, in which a leader sends heartbeats.
+    /// Advances time by one heartbeat interval.
     fn tick(&mut self);
 
-    /// Delivers until nobody has anything to say.
-    fn pump(&mut self);
+    /// Delivers messages until the queue is empty.
+    fn deliver_all(&mut self);
 
-    /// Cuts a server off, or reconnects it.
+    /// Isolates server `id` from the network, or reconnects it.
     fn isolate(&mut self, id: usize, isolated: bool);
 
-    /// How many commands server `id` has applied since the beginning.
+    /// Returns the total number of commands that server `id` has applied.
     fn applied(&self, id: usize) -> u64;
 
-    /// Whether server `id` leads.
-    fn leads(&self, id: usize) -> bool;
+    /// Returns whether server `id` is a leader.
+    fn is_leader(&self, id: usize) -> bool;
 
-    /// Forgets, on all servers, the entries that all of them have applied.
+    /// Compacts every log up to the last entry that all servers have applied.
     fn compact(&mut self);
 
-    /// Messages delivered since the beginning.
+    /// Returns the total number of messages delivered.
     fn messages(&self) -> u64;
 }

@@ -1,8 +1,9 @@
-//! The core beside other Raft libraries: the same work in the same loop, and
-//! what it costs. Instructions are counted by callgrind, where valgrind is
-//! installed: the difference between two lengths of a run, exact to a few in
-//! a thousand on any machine. Messages and allocations are exact; time is the
-//! thread's CPU time, the median of five.
+//! Benchmarks `raftworks-core` against other Raft libraries, using one harness and the same
+//! workloads.
+//!
+//! If Valgrind is installed, Callgrind counts instructions. The result is the difference between
+//! two runs of different lengths, and is reproducible to within a few tenths of a percent. Message
+//! and allocation counts are exact. Times are the median of five samples of thread CPU time.
 
 mod allocations;
 mod library;
@@ -18,10 +19,10 @@ use std::process::ExitCode;
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     match arguments.as_slice() {
-        // What callgrind runs: one piece of work of one library, so many times.
-        [flag, library, work, times] if flag == "--once" => {
-            let times = times.parse().unwrap_or(1);
-            match report::once(library, work, times) {
+        // The mode that runs under Callgrind: one workload on one library.
+        [flag, library, workload, iterations] if flag == "--once" => {
+            let iterations = iterations.parse().unwrap_or(1);
+            match report::run_workload(library, workload, iterations) {
                 Some(()) => ExitCode::SUCCESS,
                 None => ExitCode::from(2),
             }
@@ -31,7 +32,7 @@ fn main() -> ExitCode {
             ExitCode::SUCCESS
         }
         _ => {
-            eprintln!("usage: bench [--once LIBRARY WORK TIMES]");
+            eprintln!("usage: bench [--once LIBRARY WORKLOAD ITERATIONS]");
             ExitCode::from(2)
         }
     }

@@ -1,5 +1,5 @@
-//! noraft 0.7.1. Its entries carry no commands: storing and sending those is
-//! the caller's, and is not measured here.
+//! Adapter for noraft 0.7.1. The library leaves storing and sending commands to the caller, so that
+//! cost is not measured.
 
 use std::collections::VecDeque;
 
@@ -16,20 +16,20 @@ pub struct NoRaft {
     delivered: u64,
 }
 
-fn id(place: usize) -> NodeId {
-    NodeId::new(place as u64 + 1)
+fn id(slot: usize) -> NodeId {
+    NodeId::new(slot as u64 + 1)
 }
 
 impl NoRaft {
-    fn drive(&mut self, place: usize) {
+    fn drive(&mut self, slot: usize) {
         loop {
-            let Some(action) = self.nodes[place].actions_mut().next() else {
+            let Some(action) = self.nodes[slot].actions_mut().next() else {
                 break;
             };
             match action {
                 Action::BroadcastMessage(message) => {
                     for to in 0..self.nodes.len() {
-                        if to != place {
+                        if to != slot {
                             self.queue.push_back((to, message.clone()));
                         }
                     }
@@ -40,14 +40,14 @@ impl NoRaft {
                 _ => {}
             }
         }
-        let commit = self.nodes[place].commit_index();
-        for index in self.applied_index[place] + 1..=commit.get() {
-            let entry = self.nodes[place].log().entries().get_entry(index.into());
+        let commit = self.nodes[slot].commit_index();
+        for index in self.applied_index[slot] + 1..=commit.get() {
+            let entry = self.nodes[slot].log().entries().get_entry(index.into());
             if matches!(entry, Some(noraft::LogEntry::Command)) {
-                self.applied[place] += 1;
+                self.applied[slot] += 1;
             }
         }
-        self.applied_index[place] = commit.get().max(self.applied_index[place]);
+        self.applied_index[slot] = commit.get().max(self.applied_index[slot]);
     }
 }
 
@@ -55,8 +55,8 @@ impl Library for NoRaft {
     const NAME: &'static str = "noraft 0.7.1";
 
     fn new(servers: usize) -> Self {
-        let nodes: Vec<Node> = (0..servers).map(|place| Node::start(id(place))).collect();
-        let mut all = NoRaft {
+        let nodes: Vec<Node> = (0..servers).map(|slot| Node::start(id(slot))).collect();
+        let mut cluster = NoRaft {
             nodes,
             applied_index: vec![0; servers],
             applied: vec![0; servers],
@@ -65,10 +65,10 @@ impl Library for NoRaft {
             delivered: 0,
         };
         let voters: Vec<NodeId> = (0..servers).map(id).collect();
-        all.nodes[0].create_cluster(&voters);
-        all.drive(0);
-        all.pump();
-        all
+        cluster.nodes[0].create_cluster(&voters);
+        cluster.drive(0);
+        cluster.deliver_all();
+        cluster
     }
 
     fn campaign(&mut self, id: usize) {
@@ -85,13 +85,13 @@ impl Library for NoRaft {
     }
 
     fn tick(&mut self) {
-        for place in 0..self.nodes.len() {
-            self.nodes[place].heartbeat();
-            self.drive(place);
+        for slot in 0..self.nodes.len() {
+            self.nodes[slot].heartbeat();
+            self.drive(slot);
         }
     }
 
-    fn pump(&mut self) {
+    fn deliver_all(&mut self) {
         while let Some((to, message)) = self.queue.pop_front() {
             let from = message.from().get() as usize - 1;
             if self.isolated[from] || self.isolated[to] {
@@ -111,7 +111,7 @@ impl Library for NoRaft {
         self.applied[id - 1]
     }
 
-    fn leads(&self, id: usize) -> bool {
+    fn is_leader(&self, id: usize) -> bool {
         self.nodes[id - 1].role() == Role::Leader
     }
 

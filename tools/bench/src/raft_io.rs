@@ -1,4 +1,4 @@
-//! raft-io 1.0.
+//! Adapter for raft-io 1.0.
 
 use std::collections::VecDeque;
 
@@ -13,33 +13,33 @@ pub struct RaftIo {
     isolated: Vec<bool>,
     queue: VecDeque<(usize, usize, Message)>,
     delivered: u64,
-    sum: u64,
+    checksum: u64,
 }
 
-/// The longest election timeout.
-const MOST_TICKS: u32 = 1_000;
+/// Upper bound of the randomized election timeout.
+const MAX_ELECTION_TICKS: u32 = 1_000;
 
 impl RaftIo {
-    fn step(&mut self, place: usize, event: Event) {
-        let Ok(actions) = self.nodes[place].step(event) else {
+    fn step(&mut self, slot: usize, event: Event) {
+        let Ok(actions) = self.nodes[slot].step(event) else {
             return;
         };
         for action in actions {
             match action {
                 Action::Send { to, message } => {
-                    self.queue.push_back((place, to as usize - 1, message));
+                    self.queue.push_back((slot, to as usize - 1, message));
                 }
                 Action::Apply { index, command, .. } => {
-                    self.applied_index[place] = index;
+                    self.applied_index[slot] = index;
                     if !command.is_empty() {
-                        self.applied[place] += 1;
-                        self.sum += u64::from(command[0]);
+                        self.applied[slot] += 1;
+                        self.checksum += u64::from(command[0]);
                     }
                 }
                 Action::RestoreSnapshot { index, data, .. } => {
-                    self.applied_index[place] = index;
+                    self.applied_index[slot] = index;
                     let bytes = data.try_into().unwrap_or_default();
-                    self.applied[place] = u64::from_le_bytes(bytes);
+                    self.applied[slot] = u64::from_le_bytes(bytes);
                 }
                 _ => {}
             }
@@ -54,7 +54,7 @@ impl Library for RaftIo {
         let node = |id: u64| {
             let peers = (1..=servers as u64).filter(|&peer| peer != id);
             let config = RaftConfig::new(id, peers)
-                .with_election_timeout(1, MOST_TICKS)
+                .with_election_timeout(1, MAX_ELECTION_TICKS)
                 .with_heartbeat_interval(1)
                 .with_max_batch(4_096);
             RaftNode::new(config)
@@ -66,24 +66,24 @@ impl Library for RaftIo {
             isolated: vec![false; servers],
             queue: VecDeque::new(),
             delivered: 0,
-            sum: 0,
+            checksum: 0,
         }
     }
 
     fn campaign(&mut self, id: usize) {
-        let reachable = |place: &usize| !self.isolated[*place] && self.nodes[*place].is_leader();
+        let reachable = |slot: &usize| !self.isolated[*slot] && self.nodes[*slot].is_leader();
         if let Some(leader) = (0..self.nodes.len()).find(reachable) {
             self.step(leader, Event::TransferLeadership(id as u64));
             return;
         }
-        // Without a leader that could hand over, time has to pass: one tick for
-        // the others, who may vote then, and as many as it takes for this one.
-        for place in 0..self.nodes.len() {
-            if place != id - 1 && !self.nodes[place].is_leader() {
-                self.step(place, Event::Tick);
+        // There is no leader to transfer leadership from, so force a timeout. Tick the other
+        // followers once so that they may vote, then tick this server until it campaigns.
+        for slot in 0..self.nodes.len() {
+            if slot != id - 1 && !self.nodes[slot].is_leader() {
+                self.step(slot, Event::Tick);
             }
         }
-        for _ in 0..MOST_TICKS {
+        for _ in 0..MAX_ELECTION_TICKS {
             if self.queue.is_empty() {
                 self.step(id - 1, Event::Tick);
             }
@@ -97,15 +97,15 @@ impl Library for RaftIo {
     }
 
     fn tick(&mut self) {
-        // Followers would start elections: their timeout is a tick.
-        for place in 0..self.nodes.len() {
-            if self.nodes[place].is_leader() {
-                self.step(place, Event::Tick);
+        // Tick only the leader, because a follower's election timeout can be as short as one tick.
+        for slot in 0..self.nodes.len() {
+            if self.nodes[slot].is_leader() {
+                self.step(slot, Event::Tick);
             }
         }
     }
 
-    fn pump(&mut self) {
+    fn deliver_all(&mut self) {
         while let Some((from, to, message)) = self.queue.pop_front() {
             if self.isolated[from] || self.isolated[to] {
                 continue;
@@ -123,15 +123,15 @@ impl Library for RaftIo {
         self.applied[id - 1]
     }
 
-    fn leads(&self, id: usize) -> bool {
+    fn is_leader(&self, id: usize) -> bool {
         self.nodes[id - 1].is_leader()
     }
 
     fn compact(&mut self) {
         let to = self.applied_index.iter().copied().min().unwrap_or(0);
-        for place in 0..self.nodes.len() {
-            let data = self.applied[place].to_le_bytes().to_vec();
-            self.step(place, Event::Snapshot { index: to, data });
+        for slot in 0..self.nodes.len() {
+            let data = self.applied[slot].to_le_bytes().to_vec();
+            self.step(slot, Event::Snapshot { index: to, data });
         }
     }
 

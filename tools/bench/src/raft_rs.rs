@@ -1,5 +1,4 @@
-//! raft-rs 0.7, with `batch_append` and without the broadcast of commits where
-//! many commands are proposed, as its documentation recommends.
+//! Adapter for raft-rs 0.7, with `batch_append` enabled.
 
 use std::collections::VecDeque;
 
@@ -16,33 +15,33 @@ pub struct RaftRs {
     isolated: Vec<bool>,
     queue: VecDeque<Message>,
     delivered: u64,
-    sum: u64,
+    checksum: u64,
 }
 
 impl RaftRs {
-    fn apply(&mut self, place: usize, entries: Vec<Entry>) {
+    fn apply(&mut self, slot: usize, entries: Vec<Entry>) {
         for entry in entries {
-            self.applied_index[place] = entry.index;
+            self.applied_index[slot] = entry.index;
             if !entry.data.is_empty() {
-                self.applied[place] += 1;
-                self.sum += u64::from(entry.data[0]);
+                self.applied[slot] += 1;
+                self.checksum += u64::from(entry.data[0]);
             }
         }
     }
 
-    fn drive(&mut self, place: usize) {
-        while self.nodes[place].has_ready() {
-            let mut ready = self.nodes[place].ready();
+    fn drive(&mut self, slot: usize) {
+        while self.nodes[slot].has_ready() {
+            let mut ready = self.nodes[slot].ready();
             self.queue.extend(ready.take_messages());
             if !ready.snapshot().is_empty() {
                 let snapshot = ready.snapshot().clone();
-                let mut store = self.nodes[place].raft.raft_log.store.wl();
+                let mut store = self.nodes[slot].raft.raft_log.store.wl();
                 store.apply_snapshot(snapshot).expect("a snapshot");
             }
             let committed = ready.take_committed_entries();
-            self.apply(place, committed);
+            self.apply(slot, committed);
             {
-                let mut store = self.nodes[place].raft.raft_log.store.wl();
+                let mut store = self.nodes[slot].raft.raft_log.store.wl();
                 if !ready.entries().is_empty() {
                     store.append(ready.entries()).expect("an append");
                 }
@@ -51,15 +50,15 @@ impl RaftRs {
                 }
             }
             self.queue.extend(ready.take_persisted_messages());
-            let mut light = self.nodes[place].advance(ready);
+            let mut light = self.nodes[slot].advance(ready);
             if let Some(commit) = light.commit_index() {
-                let mut store = self.nodes[place].raft.raft_log.store.wl();
+                let mut store = self.nodes[slot].raft.raft_log.store.wl();
                 store.mut_hard_state().set_commit(commit);
             }
             self.queue.extend(light.take_messages());
             let committed = light.take_committed_entries();
-            self.apply(place, committed);
-            self.nodes[place].advance_apply();
+            self.apply(slot, committed);
+            self.nodes[slot].advance_apply();
         }
     }
 }
@@ -81,7 +80,7 @@ impl Library for RaftRs {
                 batch_append: true,
                 ..Config::default()
             };
-            RawNode::new(&config, storage, &logger).expect("settings")
+            RawNode::new(&config, storage, &logger).expect("the configuration is valid")
         };
         RaftRs {
             nodes: voters.iter().map(node).collect(),
@@ -90,7 +89,7 @@ impl Library for RaftRs {
             isolated: vec![false; servers],
             queue: VecDeque::new(),
             delivered: 0,
-            sum: 0,
+            checksum: 0,
         }
     }
 
@@ -102,9 +101,9 @@ impl Library for RaftRs {
     fn propose(&mut self, id: usize, commands: usize, bytes: usize) {
         if commands == 1 {
             let proposed = self.nodes[id - 1].propose(vec![], vec![1; bytes]);
-            proposed.expect("a leader takes commands");
+            proposed.expect("the leader accepts proposals");
         } else {
-            // Many entries in one proposal: its quickest way.
+            // A single proposal message with many entries is the library's fastest path.
             let mut message = Message::new();
             message.set_msg_type(MessageType::MsgPropose);
             message.from = id as u64;
@@ -119,13 +118,13 @@ impl Library for RaftRs {
     }
 
     fn tick(&mut self) {
-        for place in 0..self.nodes.len() {
-            self.nodes[place].tick();
-            self.drive(place);
+        for slot in 0..self.nodes.len() {
+            self.nodes[slot].tick();
+            self.drive(slot);
         }
     }
 
-    fn pump(&mut self) {
+    fn deliver_all(&mut self) {
         while let Some(message) = self.queue.pop_front() {
             let (from, to) = (message.from as usize - 1, message.to as usize - 1);
             if self.isolated[from] || self.isolated[to] {
@@ -145,14 +144,14 @@ impl Library for RaftRs {
         self.applied[id - 1]
     }
 
-    fn leads(&self, id: usize) -> bool {
+    fn is_leader(&self, id: usize) -> bool {
         self.nodes[id - 1].raft.state == StateRole::Leader
     }
 
     fn compact(&mut self) {
         let to = self.applied_index.iter().copied().min().unwrap_or(0);
         for node in &mut self.nodes {
-            // It keeps the last one, to know its term.
+            // Compaction retains the entry at `to`, whose term is still needed.
             let mut store = node.raft.raft_log.store.wl();
             store.compact(to).expect("applied entries");
         }

@@ -1,4 +1,4 @@
-//! Raftworks.
+//! Adapter for `raftworks-core`.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -11,34 +11,34 @@ use crate::library::Library;
 
 type Command = Arc<[u8]>;
 
-pub struct Ours {
+pub struct Raftworks {
     servers: Vec<Server<Command>>,
     applied: Vec<u64>,
     isolated: Vec<bool>,
     queue: VecDeque<Message<Command>>,
     now: Time,
     delivered: u64,
-    /// So that commands are looked at.
-    sum: u64,
+    /// Sum of the first byte of each applied command, so that applying reads the payload.
+    checksum: u64,
 }
 
 const HEARTBEAT_US: u64 = 10;
 
-impl Ours {
-    fn drive(&mut self, place: usize) {
-        let server = &mut self.servers[place];
+impl Raftworks {
+    fn drive(&mut self, slot: usize) {
+        let server = &mut self.servers[slot];
         while let Some(output) = server.poll() {
             match output {
                 Output::Write(write) => {
                     let written = server.written(self.now, write.id);
-                    written.expect("an issued write");
+                    written.expect("the write was issued");
                 }
                 Output::Send(message) => self.queue.push_back(message),
                 Output::Apply { first, last } => {
                     for entry in server.log().range(first, last) {
                         if let Payload::Command(command) = &entry.payload {
-                            self.applied[place] += 1;
-                            self.sum += u64::from(command.first().copied().unwrap_or(1));
+                            self.applied[slot] += 1;
+                            self.checksum += u64::from(command.first().copied().unwrap_or(1));
                         }
                     }
                 }
@@ -48,7 +48,7 @@ impl Ours {
     }
 }
 
-impl Library for Ours {
+impl Library for Raftworks {
     const NAME: &'static str = "raftworks";
 
     fn new(servers: usize) -> Self {
@@ -62,17 +62,18 @@ impl Library for Ours {
                 max_uncommitted_entries: u64::MAX,
                 ..Config::new(id)
             };
-            let known = Configuration::new(voters.clone()).expect("voters");
-            Server::new(config, known, Saved::default(), id.0, Time(0)).expect("settings")
+            let configuration = Configuration::new(voters.clone()).expect("voters");
+            Server::new(config, configuration, Saved::default(), id.0, Time(0))
+                .expect("the configuration is valid")
         };
-        Ours {
+        Raftworks {
             servers: voters.iter().map(|&id| server(id)).collect(),
             applied: vec![0; servers],
             isolated: vec![false; servers],
             queue: VecDeque::new(),
             now: Time(0),
             delivered: 0,
-            sum: 0,
+            checksum: 0,
         }
     }
 
@@ -85,28 +86,28 @@ impl Library for Ours {
         for _ in 0..commands {
             let command: Command = std::iter::repeat_n(1, bytes).collect();
             let proposed = self.servers[id - 1].propose(self.now, command);
-            proposed.expect("a leader takes commands");
+            proposed.expect("the leader accepts proposals");
         }
         self.drive(id - 1);
     }
 
     fn tick(&mut self) {
         self.now = Time(self.now.0 + HEARTBEAT_US);
-        for place in 0..self.servers.len() {
-            self.servers[place].advance(self.now);
-            self.drive(place);
+        for slot in 0..self.servers.len() {
+            self.servers[slot].advance(self.now);
+            self.drive(slot);
         }
     }
 
-    fn pump(&mut self) {
+    fn deliver_all(&mut self) {
         while let Some(message) = self.queue.pop_front() {
             let (from, to) = (message.from.0 as usize - 1, message.to.0 as usize - 1);
             if self.isolated[from] || self.isolated[to] {
                 continue;
             }
             self.delivered += 1;
-            let heard = self.servers[to].receive(self.now, message);
-            heard.expect("a fair message");
+            let received = self.servers[to].receive(self.now, message);
+            received.expect("the message is valid");
             self.drive(to);
         }
     }
@@ -119,17 +120,17 @@ impl Library for Ours {
         self.applied[id - 1]
     }
 
-    fn leads(&self, id: usize) -> bool {
+    fn is_leader(&self, id: usize) -> bool {
         self.servers[id - 1].is_leader()
     }
 
     fn compact(&mut self) {
         let to = self.servers.iter().map(Server::last_applied).min();
-        for place in 0..self.servers.len() {
+        for slot in 0..self.servers.len() {
             if to > Some(Index(0)) {
-                let _ = self.servers[place].snapshot_taken(to.unwrap_or_default(), 1);
+                let _ = self.servers[slot].snapshot_taken(to.unwrap_or_default(), 1);
             }
-            self.drive(place);
+            self.drive(slot);
         }
     }
 

@@ -1,4 +1,4 @@
-//! Measures, and prints the table.
+//! Measures each workload on each library and prints the results.
 
 use std::process::Command;
 
@@ -9,8 +9,8 @@ use crate::library::Library;
 use crate::no_raft::NoRaft;
 use crate::raft_io::RaftIo;
 use crate::raft_rs::RaftRs;
-use crate::raftworks::Ours;
-use crate::workload::{self, ALL, Kind, Work};
+use crate::raftworks::Raftworks;
+use crate::workload::{self, WORKLOADS, Workload, WorkloadKind};
 
 struct Row {
     library: &'static str,
@@ -21,35 +21,35 @@ struct Row {
     nanoseconds: f64,
 }
 
-/// Runs one piece of work of one library.
-pub fn once(library: &str, name: &str, times: u64) -> Option<()> {
-    let work = ALL.iter().find(|work| work.name == name)?;
+/// Runs the named workload on the named library. Returns `None` if either name is unknown.
+pub fn run_workload(library: &str, name: &str, iterations: u64) -> Option<()> {
+    let workload = WORKLOADS.iter().find(|workload| workload.name == name)?;
     match library {
-        Ours::NAME => run::<Ours>(work, times),
-        RaftRs::NAME => run::<RaftRs>(work, times),
-        NoRaft::NAME => run::<NoRaft>(work, times),
-        RaftIo::NAME => run::<RaftIo>(work, times),
+        Raftworks::NAME => run::<Raftworks>(workload, iterations),
+        RaftRs::NAME => run::<RaftRs>(workload, iterations),
+        NoRaft::NAME => run::<NoRaft>(workload, iterations),
+        RaftIo::NAME => run::<RaftIo>(workload, iterations),
         _ => return None,
     }
     Some(())
 }
 
-fn run<L: Library>(work: &Work, times: u64) {
-    let mut cluster = workload::begin::<L>(work);
-    for round in 1..=times {
-        workload::once(&mut cluster, work.kind, round);
+fn run<L: Library>(workload: &Workload, iterations: u64) {
+    let mut cluster = workload::set_up::<L>(workload);
+    for iteration in 1..=iterations {
+        workload::run_iteration(&mut cluster, workload.kind, iteration);
     }
 }
 
-/// Prints everything.
+/// Runs all benchmarks and prints one table per workload.
 pub fn print() {
-    println!("costs of one operation; ratios are to raftworks, above 1 costs more\n");
+    println!("cost per operation; ratios are relative to raftworks, and lower is better\n");
     let valgrind = Command::new("valgrind").arg("--version").output().is_ok();
     if !valgrind {
         println!("valgrind is not installed: instructions are not counted\n");
     }
-    for work in &ALL {
-        println!("{}", work.what);
+    for workload in &WORKLOADS {
+        println!("{}", workload.description);
         println!(
             "  {:<14} {:>13} {:>7} {:>9} {:>12} {:>10} {:>10} {:>7}",
             "library",
@@ -62,17 +62,17 @@ pub fn print() {
             "ratio"
         );
         let rows = [
-            measure::<Ours>(work, valgrind),
-            measure::<RaftRs>(work, valgrind),
-            measure::<NoRaft>(work, valgrind),
-            measure::<RaftIo>(work, valgrind),
+            measure::<Raftworks>(workload, valgrind),
+            measure::<RaftRs>(workload, valgrind),
+            measure::<NoRaft>(workload, valgrind),
+            measure::<RaftIo>(workload, valgrind),
         ];
-        let first = &rows[0];
+        let baseline = &rows[0];
         for row in &rows {
             let instructions = row
                 .instructions
                 .map_or("-".to_owned(), |n| format!("{n:.0}"));
-            let ratio = row.instructions.zip(first.instructions);
+            let ratio = row.instructions.zip(baseline.instructions);
             let ratio = ratio.map_or("-".to_owned(), |(a, b)| format!("{:.2}", a / b));
             println!(
                 "  {:<14} {instructions:>13} {ratio:>7} {:>9.2} {:>12.2} {:>10.0} {:>10.0} {:>7.2}",
@@ -81,101 +81,102 @@ pub fn print() {
                 row.allocations,
                 row.bytes,
                 row.nanoseconds,
-                row.nanoseconds / first.nanoseconds
+                row.nanoseconds / baseline.nanoseconds
             );
         }
         println!();
     }
-    println!("noraft's entries carry no commands: its figures are without them");
-    targets(valgrind);
+    println!("noraft's entries carry no commands, so its results exclude payloads");
+    print_budgets(valgrind);
 }
 
-fn measure<L: Library>(work: &Work, valgrind: bool) -> Row {
-    let mut cluster = workload::begin::<L>(work);
-    // Warm up: buffers that are kept are there.
-    let warm = (work.times / 10).max(1);
-    for round in 1..=warm {
-        workload::once(&mut cluster, work.kind, round);
+fn measure<L: Library>(workload: &Workload, valgrind: bool) -> Row {
+    let mut cluster = workload::set_up::<L>(workload);
+    // Warm up, so that reusable buffers are already allocated.
+    let warmup = (workload.iterations / 10).max(1);
+    for iteration in 1..=warmup {
+        workload::run_iteration(&mut cluster, workload.kind, iteration);
     }
-    let (before, messages) = (allocations::so_far(), cluster.messages());
-    let mut times: Vec<f64> = Vec::new();
-    for part in 0..5 {
+    let (before, messages) = (allocations::totals(), cluster.messages());
+    let mut samples: Vec<f64> = Vec::new();
+    for sample in 0..5 {
         let start = ThreadTime::now();
-        let each = (work.times / 5).max(1);
-        for round in 1..=each {
-            workload::once(&mut cluster, work.kind, part * each + round);
+        let per_sample = (workload.iterations / 5).max(1);
+        for iteration in 1..=per_sample {
+            workload::run_iteration(&mut cluster, workload.kind, sample * per_sample + iteration);
         }
-        let spent = start.elapsed().as_nanos() as f64;
-        times.push(spent / (each * work.operations) as f64);
+        let elapsed_ns = start.elapsed().as_nanos() as f64;
+        samples.push(elapsed_ns / (per_sample * workload.operations) as f64);
     }
-    let done = ((work.times / 5).max(1) * 5 * work.operations) as f64;
-    let after = allocations::so_far();
-    times.sort_by(f64::total_cmp);
+    let operations = ((workload.iterations / 5).max(1) * 5 * workload.operations) as f64;
+    let after = allocations::totals();
+    samples.sort_by(f64::total_cmp);
     Row {
         library: L::NAME,
-        instructions: valgrind.then(|| instructions(L::NAME, work)).flatten(),
-        messages: (cluster.messages() - messages) as f64 / done,
-        allocations: (after.0 - before.0) as f64 / done,
-        bytes: (after.1 - before.1) as f64 / done,
-        nanoseconds: times[2],
+        instructions: valgrind.then(|| instructions(L::NAME, workload)).flatten(),
+        messages: (cluster.messages() - messages) as f64 / operations,
+        allocations: (after.0 - before.0) as f64 / operations,
+        bytes: (after.1 - before.1) as f64 / operations,
+        nanoseconds: samples[2],
     }
 }
 
-/// By callgrind, from two lengths.
-fn instructions(library: &str, work: &Work) -> Option<f64> {
-    let short = match work.kind {
-        Kind::CatchUp { .. } => 1,
-        Kind::Divergent { .. } => 2,
-        // Whole rounds of compaction, so that these count as often as they happen.
-        Kind::Commit { batch, .. } => 1_024 / batch as u64,
+/// Counts instructions per operation with Callgrind. Subtracting a short run from one that is twice
+/// as long cancels out the setup cost.
+fn instructions(library: &str, workload: &Workload) -> Option<f64> {
+    let short = match workload.kind {
+        WorkloadKind::CatchUp { .. } => 1,
+        WorkloadKind::Divergent { .. } => 2,
+        // Run whole compaction cycles, so that their cost is amortized correctly.
+        WorkloadKind::Commit { batch, .. } => 1_024 / batch as u64,
         _ => 256,
     };
-    let count = |times: u64| -> Option<u64> {
+    let count = |iterations: u64| -> Option<u64> {
         let program = std::env::current_exe().ok()?;
         let output = Command::new("valgrind")
             .args(["--tool=callgrind", "--callgrind-out-file=/dev/null"])
             .arg(program)
-            .args(["--once", library, work.name, &times.to_string()])
+            .args(["--once", library, workload.name, &iterations.to_string()])
             .output()
             .ok()?;
         let text = String::from_utf8_lossy(&output.stderr).into_owned();
         let line = text.lines().find(|line| line.contains("Collected :"))?;
         line.split_whitespace().last()?.parse().ok()
     };
-    let (one, two) = (count(short)?, count(2 * short)?);
-    Some((two.saturating_sub(one)) as f64 / (short * work.operations) as f64)
+    let (base, doubled) = (count(short)?, count(2 * short)?);
+    Some((doubled.saturating_sub(base)) as f64 / (short * workload.operations) as f64)
 }
 
-/// What the core promises.
-fn targets(valgrind: bool) {
-    let of = |name: &str| ALL.iter().find(|work| work.name == name);
-    let (Some(one), Some(many)) = (of("commit-3-1-16"), of("commit-3-64-16")) else {
+/// Compares the core's costs with the budgets in its README.
+fn print_budgets(valgrind: bool) {
+    let find = |name: &str| WORKLOADS.iter().find(|workload| workload.name == name);
+    let (Some(single), Some(batched)) = (find("commit-3-1-16"), find("commit-3-64-16")) else {
         return;
     };
-    let (one, many) = (
-        measure::<Ours>(one, valgrind),
-        measure::<Ours>(many, valgrind),
+    let (single, batched) = (
+        measure::<Raftworks>(single, valgrind),
+        measure::<Raftworks>(batched, valgrind),
     );
     println!(
         "\n{:<44} {:>10} {:>8} {:>7}",
-        "target of raftworks at 3 servers", "measured", "at most", "ratio"
+        "raftworks budgets for 3 servers", "measured", "budget", "ratio"
     );
-    let line = |what: &str, measured: f64, most: f64| {
-        // Once in a thousand commits, heartbeats come in between.
-        let verdict = if measured <= most * 1.005 {
+    let line = |description: &str, measured: f64, budget: f64| {
+        // Allow for the heartbeat round that occurs about once per 1,000 commits.
+        let verdict = if measured <= budget * 1.005 {
             ""
         } else {
-            "  missed"
+            "  over budget"
         };
         println!(
-            "{what:<44} {measured:>10.2} {most:>8} {:>7.2}{verdict}",
-            measured / most
+            "{description:<44} {measured:>10.2} {budget:>8} {:>7.2}{verdict}",
+            measured / budget
         );
     };
-    if let (Some(one), Some(many)) = (one.instructions, many.instructions) {
-        line("instructions per commit", one, 6_000.0);
-        line("instructions per entry, 64 at a time", many, 1_200.0);
+    if let (Some(single), Some(batched)) = (single.instructions, batched.instructions) {
+        line("instructions per commit", single, 6_000.0);
+        line("instructions per entry in a batch of 64", batched, 1_200.0);
     }
-    line("messages per commit", one.messages, 4.0);
-    line("allocations per commit", one.allocations, 5.0);
+    line("messages per commit", single.messages, 4.0);
+    line("allocations per commit", single.allocations, 5.0);
 }

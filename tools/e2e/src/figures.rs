@@ -101,9 +101,9 @@ fn steps(browser: &Browser<'_>, module: &Path) -> Step {
     use base64::Engine as _;
     let bytes = std::fs::read(module).map_err(|error| error.to_string())?;
     let text = base64::engine::general_purpose::STANDARD.encode(bytes);
-    let go = "begin(BigInt(i)); const t = performance.now(); if (go(400000) !== 400000n) return 0; rates.push(4e8 / (performance.now() - t));";
+    let go = "reset(BigInt(i)); const t = performance.now(); if (advance(400000) !== 400000n) return 0; rates.push(4e8 / (performance.now() - t));";
     let all = format!(
-        "const bytes = Uint8Array.from(atob('{text}'), c => c.charCodeAt(0)); return WebAssembly.instantiate(bytes).then(({{ instance }}) => {{ const {{ begin, go }} = instance.exports; const rates = []; for (let i = 0; i < 8; i++) {{ {go} }} return rates.slice(3).sort((a, b) => a - b)[2]; }})"
+        "const bytes = Uint8Array.from(atob('{text}'), c => c.charCodeAt(0)); return WebAssembly.instantiate(bytes).then(({{ instance }}) => {{ const {{ reset, advance }} = instance.exports; const rates = []; for (let i = 0; i < 8; i++) {{ {go} }} return rates.slice(3).sort((a, b) => a - b)[2]; }})"
     );
     let rate = browser.run(&all)?.as_f64().unwrap_or_default();
     line(

@@ -1,6 +1,7 @@
-//! The smallest program that does everything with a server: what `cargo xtask
-//! size` measures as the size of the core in WebAssembly. Three servers, a
-//! network that is a queue, and all that a caller can ask for.
+//! A minimal driver that `cargo xtask size` builds to measure the core's size in WebAssembly.
+//!
+//! It connects three servers through a message queue and exercises each of their operations, so
+//! that the linker cannot discard them.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -13,7 +14,7 @@ use raftworks_core::{
 struct Cluster {
     servers: Vec<Server<Vec<u8>>>,
     queue: VecDeque<Message<Vec<u8>>>,
-    sum: u64,
+    checksum: u64,
 }
 
 thread_local! {
@@ -23,10 +24,10 @@ thread_local! {
 fn start() -> Cluster {
     let voters: Vec<ServerId> = (1..=3).map(ServerId).collect();
     let server = |&id: &ServerId| {
-        let known = Configuration::new(voters.clone()).ok()?;
+        let configuration = Configuration::new(voters.clone()).ok()?;
         Server::new(
             Config::recommended(id),
-            known,
+            configuration,
             Saved::default(),
             id.0,
             Time(0),
@@ -36,19 +37,20 @@ fn start() -> Cluster {
     Cluster {
         servers: voters.iter().filter_map(server).collect(),
         queue: VecDeque::new(),
-        sum: 0,
+        checksum: 0,
     }
 }
 
-/// Does one thing to a server, delivers everything, and says what came of it.
+/// Performs an operation on one server and delivers all resulting messages. Returns a checksum of
+/// the outputs, which keeps them from being optimized away.
 #[unsafe(no_mangle)]
-pub extern "C" fn step(what: u32, server: u32, value: u64) -> u64 {
+pub extern "C" fn step(operation: u32, server: u32, value: u64) -> u64 {
     CLUSTER.with_borrow_mut(|cluster| {
         let now = Time(value);
         let other = ServerId(value % 5 + 1);
         if let Some(server) = cluster.servers.get_mut(server as usize) {
             let voters = Members::new(vec![ServerId(1), ServerId(2), other]);
-            let change = match what % 4 {
+            let change = match operation % 4 {
                 0 => Change::AddLearner(other),
                 1 => Change::Remove(other),
                 2 => Change::AddWitness(other),
@@ -60,7 +62,7 @@ pub extern "C" fn step(what: u32, server: u32, value: u64) -> u64 {
                     Err(_) => Change::Leave,
                 },
             };
-            let done = match what {
+            let succeeded = match operation {
                 0 => {
                     server.advance(now);
                     true
@@ -73,20 +75,20 @@ pub extern "C" fn step(what: u32, server: u32, value: u64) -> u64 {
                 6 => server.readmit(other),
                 _ => server.change_configuration(now, change).is_ok(),
             };
-            cluster.sum += u64::from(done);
+            cluster.checksum += u64::from(succeeded);
         }
-        pump(cluster, now);
-        cluster.sum
+        deliver_all(cluster, now);
+        cluster.checksum
     })
 }
 
-fn pump(cluster: &mut Cluster, now: Time) {
+fn deliver_all(cluster: &mut Cluster, now: Time) {
     loop {
         for server in &mut cluster.servers {
             while let Some(output) = server.poll() {
                 match output {
                     Output::Write(write) => {
-                        cluster.sum += u64::from(server.written(now, write.id).is_ok())
+                        cluster.checksum += u64::from(server.written(now, write.id).is_ok())
                     }
                     Output::Send(message) => cluster.queue.push_back(message),
                     Output::SendSnapshot {
@@ -94,14 +96,14 @@ fn pump(cluster: &mut Cluster, now: Time) {
                         size_bytes,
                         ..
                     } => {
-                        let part = vec![0; size_bytes as usize];
-                        cluster.queue.push_back(message.with_data(part));
+                        let chunk = vec![0; size_bytes as usize];
+                        cluster.queue.push_back(message.with_data(chunk));
                     }
                     Output::Apply { first, last } => {
-                        cluster.sum += server.log().range(first, last).count() as u64;
+                        cluster.checksum += server.log().range(first, last).count() as u64;
                     }
-                    Output::Read { index, .. } => cluster.sum += index.0,
-                    Output::ReadRefused { .. } | Output::Restore(_) => cluster.sum += 1,
+                    Output::Read { index, .. } => cluster.checksum += index.0,
+                    Output::ReadRefused { .. } | Output::Restore(_) => cluster.checksum += 1,
                 }
             }
         }
@@ -110,7 +112,7 @@ fn pump(cluster: &mut Cluster, now: Time) {
         };
         let to = message.to.0 as usize;
         if let Some(server) = cluster.servers.get_mut(to.saturating_sub(1)) {
-            cluster.sum += u64::from(server.receive(now, message).is_ok());
+            cluster.checksum += u64::from(server.receive(now, message).is_ok());
         }
     }
 }

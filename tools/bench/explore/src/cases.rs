@@ -1,190 +1,194 @@
-//! What is explored: the same model within different bounds, each of which leaves room
-//! for something else.
+//! The model checking cases. Allowing every fault at once would make the state space too large, so
+//! each case allows a different combination.
 
 use raftworks_core::{Change, ServerId};
 
-use crate::model::{Bounds, GoesOn};
+use crate::model::{Bounds, RecoverableStates};
 
-/// One exploration.
-pub struct Room {
+/// A named set of bounds to check exhaustively.
+pub struct Case {
     pub name: &'static str,
     pub bounds: Bounds,
-    /// It takes minutes, and is done when it is asked for.
+    /// Whether the case takes minutes and therefore runs only with `--all`.
     pub large: bool,
-    /// How many steps are taken at most, where all of them would take hours, and more
-    /// memory than there is: every state that so many steps lead to is visited. The
-    /// numbers are those that take about a minute, and 7 GB at most.
-    pub most_steps: Option<usize>,
+    /// Depth limit for cases that would otherwise take hours and run out of memory. The limits are
+    /// chosen so that a case takes about a minute and at most 7 GB.
+    pub max_steps: Option<usize>,
 }
 
-const LEAST: Bounds = Bounds::LEAST;
+const MINIMAL: Bounds = Bounds::MINIMAL;
 
-const LAST_LEAVES: &[Change] = &[Change::Remove(ServerId(3))];
-const LAST_COMES_BACK: &[Change] = &[Change::Remove(ServerId(3)), Change::AddVoter(ServerId(3))];
-const WITNESS_LEAVES: &[Change] = &[Change::Remove(ServerId(2))];
+const REMOVE_THIRD: &[Change] = &[Change::Remove(ServerId(3))];
+const REMOVE_AND_ADD_THIRD: &[Change] =
+    &[Change::Remove(ServerId(3)), Change::AddVoter(ServerId(3))];
+const REMOVE_WITNESS: &[Change] = &[Change::Remove(ServerId(2))];
 
-/// All of them, the small ones first.
-pub fn rooms() -> Vec<Room> {
-    let small = |name, bounds| Room {
+/// Returns all cases, the small ones first.
+pub fn cases() -> Vec<Case> {
+    let small = |name, bounds| Case {
         name,
         bounds,
         large: false,
-        most_steps: None,
+        max_steps: None,
     };
-    let large = |name, bounds| Room {
+    let large = |name, bounds| Case {
         large: true,
         ..small(name, bounds)
     };
-    let begun = |most_steps, name, bounds| Room {
-        most_steps: Some(most_steps),
+    let depth_limited = |max_steps, name, bounds| Case {
+        max_steps: Some(max_steps),
         ..large(name, bounds)
     };
-    let first = Bounds {
+    let first_term = Bounds {
         elected: false,
         terms: 1,
-        ..LEAST
+        ..MINIMAL
     };
     vec![
         small(
             "all three campaign in the first term",
             Bounds {
                 candidates: 3,
-                ..first.clone()
+                ..first_term.clone()
             },
         ),
         small(
             "two campaign in the first term, and a server crashes",
             Bounds {
                 crashes: 1,
-                ..first.clone()
+                ..first_term.clone()
             },
         ),
         small(
-            "a second leader, while the first takes a command",
+            "a second leader, while the first replicates a command",
             Bounds {
                 commands: 1,
-                ..LEAST
+                ..MINIMAL
             },
         ),
         small(
-            "a second leader, a server crashes, and a message arrives twice",
+            "a second leader, a server crashes, and a message is duplicated",
             Bounds {
                 crashes: 1,
                 duplicates: 1,
-                ..LEAST
+                ..MINIMAL
             },
         ),
         small(
-            // With a leader nobody would answer: time stands still, and it was just heard.
+            // Start without a leader. Time does not pass in the model, so followers with a leader
+            // would refuse every pre-vote.
             "two campaign in the first term with PreVote",
             Bounds {
                 pre_vote: true,
-                ..first.clone()
+                ..first_term.clone()
             },
         ),
         small(
-            "one of three stores no commands, and a server crashes; somebody can always lead",
+            "one of three is a witness, and a server crashes; checks recoverability",
             Bounds {
                 witness: true,
                 crashes: 1,
-                goes_on: Some(GoesOn::default()),
-                ..LEAST
+                recoverable: Some(RecoverableStates::default()),
+                ..MINIMAL
             },
         ),
         small(
-            "one of two stores no commands and is removed, and a server crashes; somebody can always lead",
+            "one of two is a witness and is removed, and a server crashes; checks recoverability",
             Bounds {
                 servers: 2,
                 witness: true,
-                changes: WITNESS_LEAVES,
+                changes: REMOVE_WITNESS,
                 crashes: 1,
-                goes_on: Some(GoesOn::default()),
-                ..LEAST
+                recoverable: Some(RecoverableStates::default()),
+                ..MINIMAL
             },
         ),
         small(
-            "one of three is removed while another one campaigns; somebody can always lead",
+            "one of three is removed while another one campaigns; checks recoverability",
             Bounds {
-                changes: LAST_LEAVES,
-                goes_on: Some(GoesOn::default()),
-                ..LEAST
+                changes: REMOVE_THIRD,
+                recoverable: Some(RecoverableStates::default()),
+                ..MINIMAL
             },
         ),
         large(
-            "one of three is removed, and a server crashes; somebody can always lead",
+            "one of three is removed, and a server crashes; checks recoverability",
             Bounds {
-                changes: LAST_LEAVES,
+                changes: REMOVE_THIRD,
                 crashes: 1,
-                goes_on: Some(GoesOn::default()),
-                ..LEAST
+                recoverable: Some(RecoverableStates::default()),
+                ..MINIMAL
             },
         ),
         large(
-            "one of three is removed and comes back; somebody can always lead",
+            "one of three is removed and added again; checks recoverability",
             Bounds {
-                changes: LAST_COMES_BACK,
-                goes_on: Some(GoesOn::default()),
-                ..LEAST
+                changes: REMOVE_AND_ADD_THIRD,
+                recoverable: Some(RecoverableStates::default()),
+                ..MINIMAL
             },
         ),
         large(
-            "two campaign in the first term, a server crashes, a message arrives twice",
+            "two campaign in the first term, a server crashes, a message is duplicated",
             Bounds {
                 crashes: 1,
                 duplicates: 1,
-                ..first.clone()
+                ..first_term.clone()
             },
         ),
         large(
-            "a second leader, while the first takes a command; a message arrives twice",
+            "a second leader, while the first replicates a command; a message is duplicated",
             Bounds {
                 commands: 1,
                 duplicates: 1,
-                ..LEAST
+                ..MINIMAL
             },
         ),
         large(
-            "a second leader, while the first takes a command; a server crashes",
+            "a second leader, while the first replicates a command; a server crashes",
             Bounds {
                 commands: 1,
                 crashes: 1,
-                ..LEAST
+                ..MINIMAL
             },
         ),
-        begun(
+        depth_limited(
             20,
             "three terms and a command",
             Bounds {
                 commands: 1,
                 terms: 3,
-                ..LEAST
+                ..MINIMAL
             },
         ),
-        begun(
+        depth_limited(
             18,
             "all three campaign, a command, a crash",
             Bounds {
                 candidates: 3,
                 commands: 1,
                 crashes: 1,
-                ..LEAST
+                ..MINIMAL
             },
         ),
-        begun(
+        depth_limited(
             9,
-            "two commands, a heartbeat, a crash, a message twice",
+            "two commands, a heartbeat, a crash, a duplicate message",
             Bounds {
                 commands: 2,
                 crashes: 1,
                 heartbeats: 1,
                 duplicates: 1,
-                ..LEAST
+                ..MINIMAL
             },
         ),
-        begun(
+        depth_limited(
             22,
-            "two terms from the beginning",
-            Bounds { terms: 2, ..first },
+            "two terms without an initial leader",
+            Bounds {
+                terms: 2,
+                ..first_term
+            },
         ),
     ]
 }

@@ -1,6 +1,7 @@
-//! A small cluster of real servers as a model whose states can all be visited: the
-//! servers and their disks in `node`, the network in `model`, what must
-//! hold in `properties`, and within which bounds in `rooms`.
+//! A Stateright model of a small cluster that runs the real Raft core.
+//!
+//! [`node`] models a server and its disk, [`model`] adds the network and the transitions, and
+//! [`cases`] lists the bounds to check the model within.
 
 pub mod cases;
 pub mod model;

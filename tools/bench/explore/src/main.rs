@@ -1,18 +1,19 @@
-//! Every state that a small cluster of real servers can reach: three of them,
-//! with disks that lose at a crash what they have not written, and a network that
-//! loses, repeats and reorders. Five safety properties are checked in each, and where members
-//! change or one stores no commands, that somebody can still lead. With `--all` there are
-//! larger rooms, too; of those that do not come to an end, every state that so many steps
-//! lead to is visited.
+//! Bounded model checking of the Raft core.
 //!
-//! Nothing here is a model of Raft: what steps from state to state is the core.
+//! Visits every reachable state of a cluster of up to three servers. Crashes lose pending disk
+//! writes, and the network loses, duplicates and reorders messages. Five safety properties are
+//! checked in each state. Cases with membership changes or a witness also check that a leader can
+//! still be elected. `--all` adds the larger cases, some of which are limited to a maximum number
+//! of steps.
+//!
+//! The transitions run the production code, so there is no separate specification of Raft.
 
 use std::process::ExitCode;
 use std::time::Instant;
 
-use explore::cases::{Room, rooms};
+use explore::cases::{Case, cases};
 use explore::model::Bounds;
-use explore::node::Disks;
+use explore::node::DiskMode;
 use stateright::{Checker, Expectation, Model};
 
 fn main() -> ExitCode {
@@ -24,58 +25,59 @@ fn main() -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    let mut holds = true;
-    for room in rooms().into_iter().filter(|room| all || !room.large) {
-        holds &= explore(&room).is_empty();
+    let mut passed = true;
+    for case in cases().into_iter().filter(|case| all || !case.large) {
+        passed &= explore(&case).is_empty();
     }
-    // What it is worth: the same search finds what goes wrong where disks lie.
-    let lies = Room {
-        name: "control: disks that say they have written what they have not",
+    // Positive control: the checker must find a violation if disks acknowledge writes too early.
+    let control = Case {
+        name: "control: disks that acknowledge writes before persisting them",
         bounds: Bounds {
             elected: false,
             terms: 1,
             crashes: 1,
-            disks: Disks::Lying,
-            ..Bounds::LEAST
+            disk_mode: DiskMode::Lying,
+            ..Bounds::MINIMAL
         },
         large: false,
-        most_steps: None,
+        max_steps: None,
     };
-    let found = explore(&lies);
-    if !found.contains(&"Election Safety") {
-        println!("the control found nothing");
-        holds = false;
+    let control_violations = explore(&control);
+    if !control_violations.contains(&"Election Safety") {
+        println!("the control failed to violate Election Safety");
+        passed = false;
     }
-    if holds {
+    if passed {
         ExitCode::SUCCESS
     } else {
         ExitCode::FAILURE
     }
 }
 
-/// Explores, says what there was, and returns the properties that fail.
-fn explore(room: &Room) -> Vec<&'static str> {
-    println!("{}", room.name);
+/// Checks one case, prints statistics and returns the names of the violated properties.
+fn explore(case: &Case) -> Vec<&'static str> {
+    println!("{}", case.name);
     let start = Instant::now();
-    let checker = room.bounds.clone().checker();
-    let checker = match room.most_steps {
-        // Threads do not keep step: by two, a state may be reached by a longer way first.
-        // A depth counts states, and those at the last one are not looked at.
+    let checker = case.bounds.clone().checker();
+    let checker = match case.max_steps {
+        // A parallel search may first reach a state by a longer path, so a depth limit needs a
+        // single thread. Stateright's depth counts states, not steps, and the states at the limit
+        // are not checked, hence the 2.
         Some(steps) => {
-            println!("  every state that at most {steps} steps lead to");
+            println!("  limited to {steps} steps");
             checker.threads(1).target_max_depth(steps + 2)
         }
         None => checker.threads(std::thread::available_parallelism().map_or(1, usize::from)),
     };
     let checker = checker.spawn_bfs().join();
     println!(
-        "  {} states, {} of them different, depth {}, in {:.0} s",
+        "  {} states, {} unique, depth {}, in {:.0} s",
         checker.state_count(),
         checker.unique_state_count(),
         checker.max_depth(),
         start.elapsed().as_secs_f64(),
     );
-    let mut broken = Vec::new();
+    let mut violated = Vec::new();
     for (name, path) in checker.discoveries() {
         let always =
             checker.model().properties().iter().any(|property| {
@@ -84,13 +86,13 @@ fn explore(room: &Room) -> Vec<&'static str> {
         let steps = path.into_actions();
         if always {
             println!(
-                "  {name} does not hold, after {} steps: {steps:?}",
+                "  {name} is violated after {} steps: {steps:?}",
                 steps.len()
             );
-            broken.push(name);
+            violated.push(name);
         } else {
-            println!("  {name}, after {} steps", steps.len());
+            println!("  {name}: reached after {} steps", steps.len());
         }
     }
-    broken
+    violated
 }

@@ -1,5 +1,4 @@
-//! The cluster as a model: its states, what can happen in each, and what must
-//! hold in all of them.
+//! The states, transitions and properties of the cluster model.
 
 use std::collections::{BTreeMap, HashSet};
 use std::hash::{Hash, Hasher};
@@ -8,54 +7,54 @@ use std::sync::{Arc, Mutex};
 use raftworks_core::{Change, Config, Configuration, Entry, Members, Role, ServerId, Time};
 use stateright::{Model, Property};
 
-use crate::node::{Command, Disks, Mail, Node, Outcome, key_of};
-use crate::properties::{committed_is_durable, conflict, leader_completeness, log_matching};
+use crate::node::{Command, DiskMode, Effects, Node, RaftMessage, fingerprint_of};
+use crate::properties::{committed_is_durable, has_conflict, leader_completeness, log_matching};
 
-/// The servers, by their keys, of which it is known that somebody can lead them: what is on its
-/// way makes no difference.
-pub type GoesOn = Arc<Mutex<HashSet<Vec<u64>>>>;
+/// Cache of states from which the cluster is known to recover. The key is the list of node
+/// fingerprints, because in-flight messages do not affect the result.
+pub type RecoverableStates = Arc<Mutex<HashSet<Vec<u64>>>>;
 
-/// How often somebody asks for votes until it counts as stuck: the first times, it hears of
-/// later terms.
-const ATTEMPTS: usize = 4;
+/// Number of elections that a server may start before it counts as unable to win. The first
+/// attempts may only teach it about higher terms.
+const MAX_ELECTION_ATTEMPTS: usize = 4;
 
-/// How far the exploration goes.
+/// Limits that make the state space finite. Counts apply to the whole cluster, not to each server.
 #[derive(Clone, Debug)]
 pub struct Bounds {
     pub servers: u64,
-    /// How many of them campaign.
+    /// Number of servers, starting from the first, whose election timers may fire.
     pub candidates: usize,
-    /// It begins with server 1 as the leader of term 1, whom everybody follows.
+    /// Whether server 1 is already the established leader of term 1 in the initial state.
     pub elected: bool,
-    /// The highest term in which anybody campaigns.
+    /// Highest term in which a server may campaign.
     pub terms: u64,
-    /// How many commands are proposed.
+    /// Maximum number of commands proposed.
     pub commands: u8,
-    /// What happens to the members, in this order.
+    /// Membership changes, in the order in which they are proposed.
     pub changes: &'static [Change],
-    /// Whether the last server stores no commands.
+    /// Whether the last server is a witness.
     pub witness: bool,
-    /// Whether it is tried in every state that somebody can lead, and commit, once all run and
-    /// hear each other.
-    pub goes_on: Option<GoesOn>,
-    /// How often a server crashes, in all.
+    /// If set, checks in every state that a leader could be elected and commit its log once the
+    /// faults stop.
+    pub recoverable: Option<RecoverableStates>,
+    /// Maximum number of crashes.
     pub crashes: u8,
-    /// How often a leader repeats what may have got lost, in all.
+    /// Maximum number of heartbeats, which trigger the retransmission of lost messages.
     pub heartbeats: u8,
-    /// How many messages arrive twice, in all.
+    /// Maximum number of duplicated messages.
     pub duplicates: u8,
-    /// With PreVote.
+    /// Whether PreVote is enabled.
     pub pre_vote: bool,
-    /// How disks write.
-    pub disks: Disks,
-    /// The rules of Raft that no server follows.
+    /// Timing of disk writes and their acknowledgements.
+    pub disk_mode: DiskMode,
+    /// Rules of Raft that are disabled on all servers.
     #[cfg(feature = "ablation")]
-    pub broken: raftworks_core::Rules,
+    pub disabled_rules: raftworks_core::Rules,
 }
 
 impl Bounds {
-    /// A second leader of three, and nothing else that could be left out.
-    pub const LEAST: Bounds = Bounds {
+    /// Smallest bounds that allow a change of leader among three servers.
+    pub const MINIMAL: Bounds = Bounds {
         servers: 3,
         candidates: 2,
         elected: true,
@@ -63,90 +62,93 @@ impl Bounds {
         commands: 0,
         changes: &[],
         witness: false,
-        goes_on: None,
+        recoverable: None,
         crashes: 0,
         heartbeats: 0,
         duplicates: 0,
         pre_vote: false,
-        disks: Disks::Slow,
+        disk_mode: DiskMode::Slow,
         #[cfg(feature = "ablation")]
-        broken: raftworks_core::Rules::NONE,
+        disabled_rules: raftworks_core::Rules::NONE,
     };
 
     fn config(&self, id: ServerId) -> Config {
         Config {
             pre_vote: self.pre_vote,
             #[cfg(feature = "ablation")]
-            broken: self.broken,
+            broken: self.disabled_rules,
             ..Config::new(id)
         }
     }
 
-    /// Who takes part at the beginning.
+    /// Returns the initial configuration.
     pub(crate) fn members(&self) -> Configuration {
         let all: Vec<ServerId> = (1..=self.servers).map(ServerId).collect();
         let witnesses = all.last().filter(|_| self.witness).copied();
         let members = Members::new(all).expect("voters");
         let members = members.with_witnesses(witnesses.into_iter().collect());
-        Configuration::from(members.expect("somebody who is no witness"))
+        Configuration::from(members.expect("not every voter is a witness"))
     }
 
-    /// Whether what servers promise holds: not where disks lie or a rule is missing.
-    fn is_raft(&self) -> bool {
+    /// Returns whether every message must be valid, which is not the case if disks lie or a rule is
+    /// disabled.
+    fn expects_valid_messages(&self) -> bool {
         #[cfg(feature = "ablation")]
-        let whole = self.broken.never_any();
+        let all_rules_enabled = self.disabled_rules.never_any();
         #[cfg(not(feature = "ablation"))]
-        let whole = true;
-        whole && self.disks != Disks::Lying
+        let all_rules_enabled = true;
+        all_rules_enabled && self.disk_mode != DiskMode::Lying
     }
 }
 
-/// A state of the cluster.
+/// Global state of the model: servers, network and the history that the properties need.
 #[derive(Clone, Debug)]
 pub struct Cluster {
     pub(crate) nodes: Vec<Arc<Node>>,
-    /// What was sent and has not arrived, and how often it still can. It may arrive
-    /// at any time or never: the network loses and reorders.
-    network: BTreeMap<u64, (Arc<Mail>, u8)>,
+    /// In-flight messages by fingerprint, each with its number of copies. A message may be
+    /// delivered at any time or never, which models reordering and loss.
+    network: BTreeMap<u64, (Arc<RaftMessage>, u8)>,
     duplicates: u8,
     commands: u8,
     changes: u8,
     crashes: u8,
     heartbeats: u8,
-    /// Who was elected in each term so far.
+    /// Leader of each term so far.
     pub(crate) leaders: BTreeMap<u64, ServerId>,
-    /// What the first server to get there applied, and whether another one
-    /// applied something else.
+    /// Entry at each index, as applied by the first server to reach it.
     pub(crate) applied: Vec<Entry<Command>>,
-    contradiction: bool,
+    /// Whether two servers have applied different entries at the same index.
+    applied_conflict: bool,
+    /// Whether some term has had two leaders.
     second_leader: bool,
 }
 
 impl PartialEq for Cluster {
     fn eq(&self, other: &Cluster) -> bool {
-        let keys = |state: &Cluster| -> Vec<u64> { state.nodes.iter().map(|n| n.key()).collect() };
+        let keys =
+            |state: &Cluster| -> Vec<u64> { state.nodes.iter().map(|n| n.fingerprint()).collect() };
         keys(self) == keys(other)
             && in_flight(self).eq(in_flight(other))
-            && self.spent() == other.spent()
+            && self.counters() == other.counters()
             && self.leaders == other.leaders
             && self.applied == other.applied
-            && (self.contradiction, self.second_leader)
-                == (other.contradiction, other.second_leader)
+            && (self.applied_conflict, self.second_leader)
+                == (other.applied_conflict, other.second_leader)
     }
 }
 
 impl Hash for Cluster {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         for node in &self.nodes {
-            hasher.write_u64(node.key());
+            hasher.write_u64(node.fingerprint());
         }
         for (key, copies) in in_flight(self) {
             hasher.write_u64(key);
             hasher.write_u8(copies);
         }
-        hasher.write(&self.spent());
+        hasher.write(&self.counters());
         self.leaders.hash(hasher);
-        let flags = [self.contradiction, self.second_leader];
+        let flags = [self.applied_conflict, self.second_leader];
         (self.applied.len(), flags).hash(hasher);
         for entry in &self.applied {
             hasher.write_u64(entry.term.0);
@@ -161,34 +163,34 @@ fn in_flight(state: &Cluster) -> impl Iterator<Item = (u64, u8)> + '_ {
         .map(|(&key, (_, copies))| (key, *copies))
 }
 
-/// What can happen.
+/// A transition of the model. Servers are identified by their zero-based position in the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
-    /// A server's election timeout runs out.
+pub enum Transition {
+    /// A server's election timer fires.
     TimeOut(usize),
-    /// A leader's heartbeat is due.
+    /// A leader's heartbeat timer fires.
     Heartbeat(usize),
-    /// A client asks this leader for a command.
+    /// A client proposes a command to a leader.
     Propose(usize),
-    /// This leader is asked for the next change of members.
+    /// A leader is asked to make the next membership change.
     Change(usize),
-    /// A server's oldest write is done.
+    /// A server's oldest pending write completes.
     Written(usize),
-    /// A server crashes and starts again; the first so many of its writes under
-    /// way have reached the disk.
+    /// A server crashes and restarts. The second field is the number of pending writes that reach
+    /// the disk first.
     Crash(usize, usize),
-    /// A message arrives, and perhaps once more later.
+    /// A message is delivered.
     Deliver {
-        /// Which one.
+        /// Fingerprint of the message.
         message: u64,
-        /// Whether it stays in the network.
-        again: bool,
+        /// Whether a copy stays in the network.
+        duplicate: bool,
     },
 }
 
 impl Cluster {
-    /// How much has happened that may happen so often only.
-    fn spent(&self) -> [u8; 5] {
+    /// Returns the counts of the transitions that [`Bounds`] limits.
+    fn counters(&self) -> [u8; 5] {
         [
             self.commands,
             self.changes,
@@ -198,17 +200,17 @@ impl Cluster {
         ]
     }
 
-    fn took(&mut self, place: usize, (node, outcome): (Node, Outcome)) {
-        for message in outcome.sent {
-            let key = key_of(&message);
-            let flight = self.network.entry(key).or_insert((Arc::new(message), 0));
-            flight.1 += 1;
+    fn record(&mut self, slot: usize, (node, effects): (Node, Effects)) {
+        for message in effects.sent {
+            let key = fingerprint_of(&message);
+            let pending = self.network.entry(key).or_insert((Arc::new(message), 0));
+            pending.1 += 1;
         }
-        for entry in outcome.applied {
-            let place = entry.index.0 as usize - 1;
-            match self.applied.get(place) {
-                Some(other) => self.contradiction |= *other != entry,
-                // Entries are applied in order.
+        for entry in effects.applied {
+            let offset = entry.index.0 as usize - 1;
+            match self.applied.get(offset) {
+                Some(other) => self.applied_conflict |= *other != entry,
+                // Entries are applied in order, so this is the next index.
                 None => self.applied.push(entry),
             }
         }
@@ -217,75 +219,86 @@ impl Cluster {
             let elected = self.leaders.entry(node.server.term().0).or_insert(id);
             self.second_leader |= *elected != id;
         }
-        self.nodes[place] = Arc::new(node);
+        self.nodes[slot] = Arc::new(node);
     }
 }
 
 impl Bounds {
-    /// Whether somebody leads, and commits all that it has, once all run and hear each other.
-    fn can_go_on(&self, cluster: &Cluster) -> bool {
-        let Some(known) = &self.goes_on else {
+    /// Returns whether some server can win an election and commit its entire log if there are no
+    /// further faults. Always true if the check is disabled.
+    fn is_recoverable(&self, cluster: &Cluster) -> bool {
+        let Some(cache) = &self.recoverable else {
             return true;
         };
-        // Writes end by themselves, in another state.
-        if cluster.nodes.iter().any(|node| node.writes_under_way() > 0) {
+        // Skip states with pending writes. The state in which they have completed is checked
+        // instead.
+        if cluster
+            .nodes
+            .iter()
+            .any(|node| node.pending_write_count() > 0)
+        {
             return true;
         }
-        let keys: Vec<u64> = cluster.nodes.iter().map(|node| node.key()).collect();
-        if known.lock().is_ok_and(|known| known.contains(&keys)) {
+        let keys: Vec<u64> = cluster
+            .nodes
+            .iter()
+            .map(|node| node.fingerprint())
+            .collect();
+        if cache.lock().is_ok_and(|cache| cache.contains(&keys)) {
             return true;
         }
-        let goes_on = (0..cluster.nodes.len()).any(|place| {
-            let mut tried = cluster.clone();
-            tried.network.clear();
-            (0..ATTEMPTS).any(|_| {
-                self.settle(&mut tried, Step::TimeOut(place));
-                let server = &tried.nodes[place].server;
+        let recovers = (0..cluster.nodes.len()).any(|slot| {
+            let mut trial = cluster.clone();
+            trial.network.clear();
+            (0..MAX_ELECTION_ATTEMPTS).any(|_| {
+                self.run_to_quiescence(&mut trial, Transition::TimeOut(slot));
+                let server = &trial.nodes[slot].server;
                 server.is_leader() && server.commit_index() == server.log().last().index
             })
         });
-        if goes_on && let Ok(mut known) = known.lock() {
-            known.insert(keys);
+        if recovers && let Ok(mut cache) = cache.lock() {
+            cache.insert(keys);
         }
-        goes_on
+        recovers
     }
 
-    /// Takes a step, and then all that follows from it, with nothing lost.
-    fn settle(&self, cluster: &mut Cluster, first: Step) {
+    /// Takes the transition `first`, then completes writes and delivers messages until none are
+    /// left.
+    fn run_to_quiescence(&self, cluster: &mut Cluster, first: Transition) {
         let mut step = Some(first);
         while let Some(next) = step {
             match (self.next_state(cluster, next.clone()), next) {
                 (Some(state), _) => *cluster = state,
-                (None, Step::Deliver { message, .. }) => {
+                (None, Transition::Deliver { message, .. }) => {
                     cluster.network.remove(&message);
                 }
-                // Who has left the cluster waits for nothing.
-                (None, Step::TimeOut(_)) => return,
+                // A server that has left the cluster has no election timer.
+                (None, Transition::TimeOut(_)) => return,
                 (None, other) => unreachable!("{other:?} cannot happen"),
             }
             let writes = cluster
                 .nodes
                 .iter()
-                .position(|node| node.writes_under_way() > 0);
+                .position(|node| node.pending_write_count() > 0);
             let message = cluster.network.keys().next().copied();
-            let deliver = |message| Step::Deliver {
+            let deliver = |message| Transition::Deliver {
                 message,
-                again: false,
+                duplicate: false,
             };
-            step = writes.map(Step::Written).or(message.map(deliver));
+            step = writes.map(Transition::Written).or(message.map(deliver));
         }
     }
 }
 
 impl Model for Bounds {
     type State = Cluster;
-    type Action = Step;
+    type Action = Transition;
 
     fn init_states(&self) -> Vec<Cluster> {
         let members = Arc::new(self.members());
         let node = |id: u64| {
             let config = self.config(ServerId(id));
-            Arc::new(Node::new(config, Arc::clone(&members), self.disks))
+            Arc::new(Node::new(config, Arc::clone(&members), self.disk_mode))
         };
         let mut cluster = Cluster {
             nodes: (1..=self.servers).map(node).collect(),
@@ -297,113 +310,114 @@ impl Model for Bounds {
             duplicates: 0,
             leaders: BTreeMap::new(),
             applied: Vec::new(),
-            contradiction: false,
+            applied_conflict: false,
             second_leader: false,
         };
         if self.elected {
-            // Server 1 leads, and its first entry reaches everybody.
-            self.settle(&mut cluster, Step::TimeOut(0));
+            // Elect server 1 and replicate its first entry to all servers.
+            self.run_to_quiescence(&mut cluster, Transition::TimeOut(0));
         }
         vec![cluster]
     }
 
-    fn actions(&self, state: &Cluster, steps: &mut Vec<Step>) {
-        for (place, node) in state.nodes.iter().enumerate() {
+    fn actions(&self, state: &Cluster, steps: &mut Vec<Transition>) {
+        for (slot, node) in state.nodes.iter().enumerate() {
             let server = &node.server;
             if server.is_leader() {
                 if state.commands < self.commands {
-                    steps.push(Step::Propose(place));
+                    steps.push(Transition::Propose(slot));
                 }
                 if usize::from(state.changes) < self.changes.len() {
-                    steps.push(Step::Change(place));
+                    steps.push(Transition::Change(slot));
                 }
                 if state.heartbeats < self.heartbeats {
-                    steps.push(Step::Heartbeat(place));
+                    steps.push(Transition::Heartbeat(slot));
                 }
             } else if server.term().0 < self.terms
-                && place < self.candidates
-                // One that asks once more says the same in the same term, without end.
+                && slot < self.candidates
+                // A pre-candidate could repeat the same round forever without changing its term.
                 && server.role() != Role::PreCandidate
             {
-                steps.push(Step::TimeOut(place));
+                steps.push(Transition::TimeOut(slot));
             }
-            if node.writes_under_way() > 0 {
-                steps.push(Step::Written(place));
+            if node.pending_write_count() > 0 {
+                steps.push(Transition::Written(slot));
             }
             if state.crashes < self.crashes {
-                let kept = 0..=node.writes_under_way();
-                steps.extend(kept.map(|kept| Step::Crash(place, kept)));
+                let kept = 0..=node.pending_write_count();
+                steps.extend(kept.map(|kept| Transition::Crash(slot, kept)));
             }
         }
         for &message in state.network.keys() {
-            let again = false;
-            steps.push(Step::Deliver { message, again });
+            let duplicate = false;
+            steps.push(Transition::Deliver { message, duplicate });
             if state.duplicates < self.duplicates {
-                let again = true;
-                steps.push(Step::Deliver { message, again });
+                let duplicate = true;
+                steps.push(Transition::Deliver { message, duplicate });
             }
         }
     }
 
-    fn next_state(&self, last: &Cluster, step: Step) -> Option<Cluster> {
+    fn next_state(&self, last: &Cluster, step: Transition) -> Option<Cluster> {
         let mut state = last.clone();
         match step {
-            Step::TimeOut(place) | Step::Heartbeat(place) => {
-                state.heartbeats += u8::from(matches!(step, Step::Heartbeat(_)));
-                let due = last.nodes[place].server.deadline()?;
-                let next = last.nodes[place].step(|server| server.advance(due));
-                state.took(place, next);
+            Transition::TimeOut(slot) | Transition::Heartbeat(slot) => {
+                state.heartbeats += u8::from(matches!(step, Transition::Heartbeat(_)));
+                let deadline = last.nodes[slot].server.deadline()?;
+                let next = last.nodes[slot].step(|server| server.advance(deadline));
+                state.record(slot, next);
             }
-            Step::Propose(place) => {
+            Transition::Propose(slot) => {
                 state.commands += 1;
                 let command = vec![state.commands];
-                let next = last.nodes[place].step(|server| {
+                let next = last.nodes[slot].step(|server| {
                     let proposed = server.propose(Time(0), command);
-                    proposed.expect("a leader takes commands");
+                    proposed.expect("the leader accepts proposals");
                 });
-                state.took(place, next);
+                state.record(slot, next);
             }
-            Step::Change(place) => {
+            Transition::Change(slot) => {
                 let change = self.changes.get(usize::from(state.changes))?.clone();
                 state.changes += 1;
                 let mut is_refused = false;
-                let next = last.nodes[place].step(|server| {
+                let next = last.nodes[slot].step(|server| {
                     is_refused = server.change_configuration(Time(0), change).is_err();
                 });
                 if is_refused {
                     return None;
                 }
-                state.took(place, next);
+                state.record(slot, next);
             }
-            Step::Written(place) => state.took(place, last.nodes[place].write_done()),
-            Step::Crash(place, kept) => {
+            Transition::Written(slot) => state.record(slot, last.nodes[slot].complete_write()),
+            Transition::Crash(slot, kept) => {
                 state.crashes += 1;
-                state.took(place, last.nodes[place].crash(kept));
+                state.record(slot, last.nodes[slot].crash(kept));
             }
-            Step::Deliver {
+            Transition::Deliver {
                 message: key,
-                again,
+                duplicate,
             } => {
                 let (message, copies) = last.network.get(&key)?;
-                let place = message.to.0 as usize - 1;
-                let node = &last.nodes[place];
+                let slot = message.to.0 as usize - 1;
+                let node = &last.nodes[slot];
                 let next = node.step(|server| {
-                    let heard = server.receive(Time(0), Mail::clone(message));
-                    let refused = heard.is_err() && self.is_raft();
-                    assert!(!refused, "{message:?}: {heard:?}");
+                    let result = server.receive(Time(0), RaftMessage::clone(message));
+                    let refused = result.is_err() && self.expects_valid_messages();
+                    assert!(!refused, "{message:?}: {result:?}");
                 });
-                // What changes nothing might as well be lost, or arrive later.
-                if next.0.key() == node.key() && next.1.is_nothing() {
+                // Prune deliveries without an effect. They are equivalent to losing or delaying the
+                // message.
+                if next.0.fingerprint() == node.fingerprint() && next.1.is_empty() {
                     return None;
                 }
-                if again {
+                if duplicate {
                     state.duplicates += 1;
                 } else if *copies > 1 {
                     state.network.insert(key, (Arc::clone(message), copies - 1));
                 } else {
                     state.network.remove(&key);
                 }
-                state.took(place, next);
+                state.record(slot, next);
             }
         }
         Some(state)
@@ -415,12 +429,12 @@ impl Model for Bounds {
             Property::always("Log Matching", |_, state| log_matching(state)),
             Property::always("Leader Completeness", |_, state| leader_completeness(state)),
             Property::always("State Machine Safety", |_, state: &Cluster| {
-                !state.contradiction
+                !state.applied_conflict
             }),
             Property::always("Committed Is Durable", |bounds, state: &Cluster| {
                 committed_is_durable(bounds, state)
             }),
-            Property::always("Somebody Can Lead", Bounds::can_go_on),
+            Property::always("Recoverability", Bounds::is_recoverable),
             Property::sometimes("a command is applied", |_, state: &Cluster| {
                 state.applied.iter().any(|entry| entry.command().is_some())
             }),
@@ -428,7 +442,7 @@ impl Model for Bounds {
                 state.leaders.contains_key(&bounds.terms)
             }),
             Property::sometimes("a log conflicts with a leader's", |_, state| {
-                conflict(state)
+                has_conflict(state)
             }),
         ]
     }

@@ -1,4 +1,4 @@
-//! One real server with its disk, and a number that stands for its whole state.
+//! A Raft server with a simulated disk, and the fingerprint that identifies its state.
 
 use std::collections::VecDeque;
 use std::fmt::{self, Write as _};
@@ -8,125 +8,126 @@ use raftworks_core::{
     Config, Configuration, Entry, HardState, Index, Message, Output, Saved, Server, Time, WriteId,
 };
 
-/// A command is one byte.
+/// A state machine command. The model uses one byte.
 pub type Command = Vec<u8>;
-pub type Mail = Message<Command>;
+pub type RaftMessage = Message<Command>;
 pub type Log = Vec<Entry<Command>>;
 
-/// What the disk was asked for.
+/// A write that the server has issued.
 #[derive(Clone, Debug)]
-struct Write {
+struct PendingWrite {
     id: WriteId,
     hard_state: Option<HardState>,
     log: Option<(Index, Log)>,
 }
 
-/// How a disk writes.
+/// Timing of disk writes and their acknowledgements.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Disks {
-    /// A write is done some time after it was asked for.
+pub enum DiskMode {
+    /// A write becomes durable, and is acknowledged, in a later transition.
     Slow,
-    /// It is done at once.
+    /// A write becomes durable and is acknowledged immediately.
     Instant,
-    /// It is said to be done at once, and is done some time after.
+    /// A write is acknowledged immediately but becomes durable only in a later transition.
     Lying,
 }
 
-/// A server, what survives a crash of it, and what does not yet.
+/// A server with its durable state and its pending writes.
 #[derive(Clone, Debug)]
 pub struct Node {
     pub server: Server<Command>,
     disk: Saved<Command>,
-    unwritten: VecDeque<Write>,
-    disks: Disks,
-    /// Who takes part, as far as a server with an empty disk knows.
+    pending_writes: VecDeque<PendingWrite>,
+    disk_mode: DiskMode,
+    /// Initial configuration, for a server that starts with an empty disk.
     members: Arc<Configuration>,
-    key: u64,
+    fingerprint: u64,
 }
 
-/// What a step brought besides the new state of the node.
+/// Messages sent and entries applied during a transition.
 #[derive(Default)]
-pub struct Outcome {
-    pub sent: Vec<Mail>,
+pub struct Effects {
+    pub sent: Vec<RaftMessage>,
     pub applied: Log,
 }
 
-impl Outcome {
-    /// Whether nothing came of it.
-    pub fn is_nothing(&self) -> bool {
+impl Effects {
+    /// Returns whether nothing was sent or applied.
+    pub fn is_empty(&self) -> bool {
         self.sent.is_empty() && self.applied.is_empty()
     }
 }
 
 impl Node {
-    pub fn new(config: Config, members: Arc<Configuration>, disks: Disks) -> Node {
+    pub fn new(config: Config, members: Arc<Configuration>, disk_mode: DiskMode) -> Node {
         let disk = Saved::default();
         let server = start(config, &members, &disk);
         let mut node = Node {
             server,
             disk,
-            unwritten: VecDeque::new(),
-            disks,
+            pending_writes: VecDeque::new(),
+            disk_mode,
             members,
-            key: 0,
+            fingerprint: 0,
         };
         node.drain();
         node
     }
 
-    /// Stands for everything that the node does from now on.
-    pub fn key(&self) -> u64 {
-        self.key
+    /// Returns a hash of all state that affects the node's future behavior.
+    pub fn fingerprint(&self) -> u64 {
+        self.fingerprint
     }
 
-    /// The log that a crash would leave.
+    /// Returns the entries that would survive a crash.
     pub fn durable_log(&self) -> &[Entry<Command>] {
         &self.disk.entries
     }
 
-    pub fn writes_under_way(&self) -> usize {
-        self.unwritten.len()
+    pub fn pending_write_count(&self) -> usize {
+        self.pending_writes.len()
     }
 
-    /// Does one thing to the server, and takes what it wants done.
-    pub fn step(&self, act: impl FnOnce(&mut Server<Command>)) -> (Node, Outcome) {
+    /// Runs `action` on a copy of the server, and returns the resulting node and its effects.
+    pub fn step(&self, action: impl FnOnce(&mut Server<Command>)) -> (Node, Effects) {
         let mut node = self.clone();
-        act(&mut node.server);
-        let outcome = node.drain();
-        (node, outcome)
+        action(&mut node.server);
+        let effects = node.drain();
+        (node, effects)
     }
 
-    /// The oldest write reaches the disk, and the server hears of it.
-    pub fn write_done(&self) -> (Node, Outcome) {
+    /// Persists the oldest pending write and notifies the server, unless the disk already has.
+    pub fn complete_write(&self) -> (Node, Effects) {
         let mut node = self.clone();
-        if let Some(write) = node.unwritten.pop_front() {
-            node.land(&write);
-            if node.disks != Disks::Lying {
+        if let Some(write) = node.pending_writes.pop_front() {
+            node.persist(&write);
+            if node.disk_mode != DiskMode::Lying {
                 node.server
                     .written(Time(0), write.id)
-                    .expect("it was asked for");
+                    .expect("the write was issued");
             }
         }
-        let outcome = node.drain();
-        (node, outcome)
+        let effects = node.drain();
+        (node, effects)
     }
 
-    /// Memory is lost, and all writes under way but the first `kept`. It starts
-    /// again at once: a server that is down is like one that nobody hears.
-    pub fn crash(&self, kept: usize) -> (Node, Outcome) {
+    /// Crashes the server, losing its volatile state and all but the first `kept` pending writes.
+    ///
+    /// The server restarts immediately, because downtime is indistinguishable from message loss.
+    pub fn crash(&self, kept: usize) -> (Node, Effects) {
         let mut node = self.clone();
         for _ in 0..kept {
-            if let Some(write) = node.unwritten.pop_front() {
-                node.land(&write);
+            if let Some(write) = node.pending_writes.pop_front() {
+                node.persist(&write);
             }
         }
-        node.unwritten.clear();
+        node.pending_writes.clear();
         node.server = start(node.server.config().clone(), &node.members, &node.disk);
-        let outcome = node.drain();
-        (node, outcome)
+        let effects = node.drain();
+        (node, effects)
     }
 
-    fn land(&mut self, write: &Write) {
+    fn persist(&mut self, write: &PendingWrite) {
         self.disk.hard_state = write.hard_state.unwrap_or(self.disk.hard_state);
         if let Some((first, entries)) = &write.log {
             self.disk.entries.retain(|entry| entry.index < *first);
@@ -134,8 +135,8 @@ impl Node {
         }
     }
 
-    fn drain(&mut self) -> Outcome {
-        let mut outcome = Outcome::default();
+    fn drain(&mut self) -> Effects {
+        let mut effects = Effects::default();
         while let Some(output) = self.server.poll() {
             match output {
                 Output::Write(write) => {
@@ -143,109 +144,113 @@ impl Node {
                         let entries = self.server.log().range(log.first, log.last);
                         (log.first, entries.cloned().collect())
                     });
-                    let write = Write {
+                    let write = PendingWrite {
                         id: write.id,
                         hard_state: write.hard_state,
                         log,
                     };
                     let id = write.id;
-                    if self.disks == Disks::Instant {
-                        self.land(&write);
+                    if self.disk_mode == DiskMode::Instant {
+                        self.persist(&write);
                     } else {
-                        self.unwritten.push_back(write);
+                        self.pending_writes.push_back(write);
                     }
-                    if self.disks != Disks::Slow {
-                        self.server.written(Time(0), id).expect("it was asked for");
+                    if self.disk_mode != DiskMode::Slow {
+                        self.server
+                            .written(Time(0), id)
+                            .expect("the write was issued");
                     }
                 }
-                Output::Send(message) => outcome.sent.push(message),
+                Output::Send(message) => effects.sent.push(message),
                 Output::Apply { first, last } => {
                     let entries = self.server.log().range(first, last);
-                    outcome.applied.extend(entries.cloned());
+                    effects.applied.extend(entries.cloned());
                 }
-                other => unreachable!("nobody asked for {other:?}"),
+                other => unreachable!("unexpected output: {other:?}"),
             }
         }
-        let whole = (&self.server, &self.disk, &self.unwritten);
-        self.key = match self.disks {
-            // Nothing waits for a write: how many there were changes nothing any more.
-            Disks::Instant => key_without(&whole, Numbers::TimesAndWrites),
-            _ => key_of(&whole),
+        let state = (&self.server, &self.disk, &self.pending_writes);
+        self.fingerprint = match self.disk_mode {
+            // No write is ever pending, so write IDs cannot affect future behavior.
+            DiskMode::Instant => fingerprint_ignoring(&state, IgnoredFields::TimesAndWriteIds),
+            _ => fingerprint_of(&state),
         };
-        outcome
+        effects
     }
 }
 
 fn start(config: Config, members: &Configuration, disk: &Saved<Command>) -> Server<Command> {
     let server = Server::new(config, members.clone(), disk.clone(), 1, Time(0));
-    server.expect("a disk that a server wrote")
+    server.expect("the persisted state is valid")
 }
 
-/// A number for everything that a value shows of itself, but for its settings,
-/// which stay, and for times: here, timeouts happen whenever they like, so that no
-/// server acts by its clock.
-pub fn key_of(value: &impl fmt::Debug) -> u64 {
-    key_without(value, Numbers::Times)
+/// Hashes a value's `Debug` output, except for settings and times.
+///
+/// Settings never change. Times are irrelevant because the model can fire any timer in any state.
+pub fn fingerprint_of(value: &impl fmt::Debug) -> u64 {
+    fingerprint_ignoring(value, IgnoredFields::Times)
 }
 
-fn key_without(value: &impl fmt::Debug, without: Numbers) -> u64 {
-    let mut timeless = Timeless {
+fn fingerprint_ignoring(value: &impl fmt::Debug, ignored: IgnoredFields) -> u64 {
+    let mut hasher = DebugHasher {
         hash: 0xcbf2_9ce4_8422_2325,
-        without,
-        skips: Skips::Nothing,
-        before: 0,
+        ignored,
+        skip: SkipState::Nothing,
+        recent_bytes: 0,
     };
-    write!(timeless, "{value:?}").expect("hashing does not fail");
-    timeless.hash
+    write!(hasher, "{value:?}").expect("hashing does not fail");
+    hasher.hash
 }
 
-/// Which numbers are left out.
+/// Numeric fields to exclude from a fingerprint.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Numbers {
+enum IgnoredFields {
     Times,
-    TimesAndWrites,
+    TimesAndWriteIds,
 }
 
-/// Leaves out `Config { … }`, and the numbers in `Time(…)`, `timeout_us: …` and
-/// `draws: …`, perhaps those in `WriteId(…)`, too. It looks for them where a piece of
-/// text ends, as derived `Debug` writes it: if that ever cuts otherwise, nothing is left
-/// out, and there are more states than necessary.
-struct Timeless {
+/// Hasher for `Debug` output that skips `Config { … }` and the numbers in `Time(…)`,
+/// `timeout_us: …`, `draws: …` and optionally `WriteId(…)`.
+///
+/// It recognizes these markers only at the end of a `write_str` call, which is where derived
+/// `Debug` implementations put them. If that changes, nothing is skipped and the checker visits
+/// more states than necessary, but stays sound.
+struct DebugHasher {
     hash: u64,
-    without: Numbers,
-    skips: Skips,
-    /// The last eight bytes.
-    before: u64,
+    ignored: IgnoredFields,
+    skip: SkipState,
+    /// Last eight bytes hashed, in big-endian order.
+    recent_bytes: u64,
 }
 
-enum Skips {
+enum SkipState {
     Nothing,
     Digits,
     Braces(usize),
 }
 
-/// The last bytes of some text, as a number.
-const fn tail(text: &[u8]) -> u64 {
+/// Packs the last eight bytes of `text`, or fewer, into a big-endian integer.
+const fn pack(text: &[u8]) -> u64 {
     let mut number = 0;
-    let mut place = 0;
-    while place < text.len() {
-        number = number << 8 | text[place] as u64;
-        place += 1;
+    let mut index = 0;
+    while index < text.len() {
+        number = number << 8 | text[index] as u64;
+        index += 1;
     }
     number
 }
 
-impl Timeless {
+impl DebugHasher {
     fn add(&mut self, text: &[u8]) {
-        let (whole, rest) = text.as_chunks::<8>();
-        for &word in whole {
+        let (words, rest) = text.as_chunks::<8>();
+        for &word in words {
             self.mix(u64::from_be_bytes(word));
         }
-        let end = tail(rest);
+        let end = pack(rest);
         self.mix(end | (rest.len() as u64) << 56);
-        self.before = match text.last_chunk::<8>() {
+        self.recent_bytes = match text.last_chunk::<8>() {
             Some(&last) => u64::from_be_bytes(last),
-            None => self.before << (8 * rest.len()) | end,
+            None => self.recent_bytes << (8 * rest.len()) | end,
         };
     }
 
@@ -254,38 +259,40 @@ impl Timeless {
         self.hash ^= self.hash >> 32;
     }
 
-    /// What is left out after the text so far.
-    fn skips_now(&self) -> Skips {
-        const TIME: [u64; 3] = [tail(b"Time("), tail(b"ut_us: "), tail(b"draws: ")];
-        const WRITE: u64 = tail(b"WriteId(");
-        const CONFIG: u64 = tail(b"onfig { ");
-        let last = |bytes: u32| self.before & (u64::MAX >> (64 - 8 * bytes));
-        match self.before as u8 {
-            b'(' if last(5) == TIME[0] => Skips::Digits,
-            b'(' if self.before == WRITE && self.without == Numbers::TimesAndWrites => {
-                Skips::Digits
+    /// Returns what to skip next, based on the most recent bytes.
+    fn next_skip_state(&self) -> SkipState {
+        const TIME: [u64; 3] = [pack(b"Time("), pack(b"ut_us: "), pack(b"draws: ")];
+        const WRITE: u64 = pack(b"WriteId(");
+        const CONFIG: u64 = pack(b"onfig { ");
+        let last = |bytes: u32| self.recent_bytes & (u64::MAX >> (64 - 8 * bytes));
+        match self.recent_bytes as u8 {
+            b'(' if last(5) == TIME[0] => SkipState::Digits,
+            b'(' if self.recent_bytes == WRITE
+                && self.ignored == IgnoredFields::TimesAndWriteIds =>
+            {
+                SkipState::Digits
             }
-            b' ' if TIME[1..].contains(&last(7)) => Skips::Digits,
-            b' ' if self.before == CONFIG => Skips::Braces(1),
-            _ => Skips::Nothing,
+            b' ' if TIME[1..].contains(&last(7)) => SkipState::Digits,
+            b' ' if self.recent_bytes == CONFIG => SkipState::Braces(1),
+            _ => SkipState::Nothing,
         }
     }
 }
 
-impl fmt::Write for Timeless {
+impl fmt::Write for DebugHasher {
     fn write_str(&mut self, text: &str) -> fmt::Result {
-        let rest = match self.skips {
-            Skips::Nothing => text,
-            Skips::Digits => text.trim_start_matches(|c: char| c.is_ascii_digit()),
-            // A brace ends its piece of text, but for a space.
-            Skips::Braces(depth) => match text.as_bytes() {
+        let rest = match self.skip {
+            SkipState::Nothing => text,
+            SkipState::Digits => text.trim_start_matches(|c: char| c.is_ascii_digit()),
+            // Derived `Debug` writes each brace at the end of a call, apart from a trailing space.
+            SkipState::Braces(depth) => match text.as_bytes() {
                 [.., b'{', b' '] => {
-                    self.skips = Skips::Braces(depth + 1);
+                    self.skip = SkipState::Braces(depth + 1);
                     return Ok(());
                 }
                 [.., b'}'] if depth == 1 => "}",
                 [.., b'}'] => {
-                    self.skips = Skips::Braces(depth - 1);
+                    self.skip = SkipState::Braces(depth - 1);
                     return Ok(());
                 }
                 _ => return Ok(()),
@@ -295,7 +302,7 @@ impl fmt::Write for Timeless {
             return Ok(());
         }
         self.add(rest.as_bytes());
-        self.skips = self.skips_now();
+        self.skip = self.next_skip_state();
         Ok(())
     }
 }

@@ -1,4 +1,5 @@
-//! What must hold in every state, and what should come about in some.
+//! Safety properties, and a reachability condition that shows that the model exercises log
+//! conflicts.
 
 use std::sync::Arc;
 
@@ -13,66 +14,73 @@ fn positions(node: &Node) -> Vec<Position> {
     all.map(Entry::position).collect()
 }
 
-/// If two logs have an entry of the same index and term, they are equal up to it.
+/// Log Matching: two logs with an entry of the same index and term are identical up to that entry.
 pub(crate) fn log_matching(state: &Cluster) -> bool {
     let logs: Vec<&Arc<Node>> = state.nodes.iter().collect();
-    logs.iter().enumerate().all(|(place, a)| {
-        logs[..place].iter().all(|b| {
+    logs.iter().enumerate().all(|(slot, a)| {
+        logs[..slot].iter().all(|b| {
             let (a, b) = (a.server.log(), b.server.log());
             let first = a.base().index.next();
-            let ours: Vec<_> = a.range(first, a.last().index).collect();
-            let theirs: Vec<_> = b.range(first, b.last().index).collect();
-            let mut both = ours.iter().zip(&theirs);
-            let same = both.rposition(|(a, b)| a.term == b.term);
-            // A witness has entries without their commands.
+            let left: Vec<_> = a.range(first, a.last().index).collect();
+            let right: Vec<_> = b.range(first, b.last().index).collect();
+            let mut pairs = left.iter().zip(&right);
+            let last_match = pairs.rposition(|(a, b)| a.term == b.term);
+            // A witness stores entries without their commands.
             let is_same = |(a, b): (&&Entry<Command>, &&Entry<Command>)| {
-                let is_bare = |it: &Entry<Command>| it.payload == Payload::Omitted;
-                a.position() == b.position() && (a == b || is_bare(a) || is_bare(b))
+                let is_omitted = |entry: &Entry<Command>| entry.payload == Payload::Omitted;
+                a.position() == b.position() && (a == b || is_omitted(a) || is_omitted(b))
             };
-            same.is_none_or(|same| ours[..=same].iter().zip(&theirs[..=same]).all(is_same))
+            last_match.is_none_or(|last_match| {
+                left[..=last_match]
+                    .iter()
+                    .zip(&right[..=last_match])
+                    .all(is_same)
+            })
         })
     })
 }
 
-/// What was applied is in the log of every leader of the highest term so far.
+/// Leader Completeness: the leader of the latest term has every applied entry.
 pub(crate) fn leader_completeness(state: &Cluster) -> bool {
-    let newest = state.leaders.keys().next_back().copied().unwrap_or(0);
-    let leads = |node: &&Arc<Node>| node.server.is_leader() && node.server.term().0 == newest;
-    state.nodes.iter().filter(leads).all(|node| {
+    let latest_term = state.leaders.keys().next_back().copied().unwrap_or(0);
+    let is_latest_leader =
+        |node: &&Arc<Node>| node.server.is_leader() && node.server.term().0 == latest_term;
+    state.nodes.iter().filter(is_latest_leader).all(|node| {
         let log = positions(node);
         let applied = state.applied.iter().map(Entry::position);
         applied.eq(log.into_iter().take(state.applied.len()))
     })
 }
 
-/// What anybody takes for committed is on the disks of a majority: of the first members, or of
-/// those that a log names.
+/// Checks that each server's last committed entry is durable on a quorum, of either the initial
+/// configuration or some server's current one.
 pub(crate) fn committed_is_durable(bounds: &Bounds, state: &Cluster) -> bool {
     state.nodes.iter().all(|node| {
         let commit = node.server.commit_index().0 as usize;
         let Some(last) = positions(node).into_iter().take(commit).next_back() else {
             return true;
         };
-        let has = |node: &&Arc<Node>| node.durable_log().iter().any(|e| e.position() == last);
+        let stores_entry =
+            |node: &&Arc<Node>| node.durable_log().iter().any(|e| e.position() == last);
         let holders: Vec<ServerId> = state
             .nodes
             .iter()
-            .filter(has)
-            .map(|it| it.server.id())
+            .filter(stores_entry)
+            .map(|node| node.server.id())
             .collect();
         let is_quorum = |members: &Configuration| members.is_quorum(|id| holders.contains(&id));
-        let mut later = state.nodes.iter().map(|it| it.server.configuration());
-        is_quorum(&bounds.members()) || later.any(is_quorum)
+        let mut configurations = state.nodes.iter().map(|node| node.server.configuration());
+        is_quorum(&bounds.members()) || configurations.any(is_quorum)
     })
 }
 
-pub(crate) fn conflict(state: &Cluster) -> bool {
+pub(crate) fn has_conflict(state: &Cluster) -> bool {
     let Some(leader) = state.nodes.iter().find(|node| node.server.is_leader()) else {
         return false;
     };
     let log = positions(leader);
     state.nodes.iter().any(|node| {
-        let both = positions(node).into_iter().zip(&log);
-        both.into_iter().any(|(a, b)| a != *b)
+        let pairs = positions(node).into_iter().zip(&log);
+        pairs.into_iter().any(|(a, b)| a != *b)
     })
 }

@@ -1,7 +1,8 @@
-//! The other way to test by chance: every seed is the same cluster in the same weather,
-//! hostile but steady, and only the dice fall otherwise. Five servers, 5 % of messages
-//! lost and 2 % doubled, 5 to 25 ms on their way, and about every half second a fault of
-//! one of six kinds.
+//! Conventional fuzzing as a baseline for swarm testing: every seed uses the same cluster and fault
+//! distribution, and only the random choices differ.
+//!
+//! There are five servers, with 5% message loss, 2% duplication and a latency of 5 to 25 ms. One of
+//! six types of fault occurs about every half second.
 
 use raftworks_core::{ServerId, Time};
 use raftworks_sim::scenario::{Order, Step, When};
@@ -9,13 +10,13 @@ use raftworks_sim::{Action, ClientSettings, ClusterSettings, LinkSettings};
 use raftworks_sim::{Scenario, Selector, Span};
 
 const SERVERS: u64 = 5;
-/// As long as a seed of the swarm.
-const CHAOS_US: u64 = 10_000_000;
+/// Duration of fault injection, the same as in a swarm run.
+const FAULT_PHASE_US: u64 = 10_000_000;
 
-/// SplitMix64.
-struct Dice(u64);
+/// SplitMix64 generator for the fault schedule.
+struct FaultRng(u64);
 
-impl Dice {
+impl FaultRng {
     fn between(&mut self, low: u64, high: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut bits = self.0;
@@ -24,42 +25,42 @@ impl Dice {
         low + (bits ^ (bits >> 31)) % (high - low + 1)
     }
 
-    fn somebody(&mut self) -> Selector {
+    fn server(&mut self) -> Selector {
         Selector::Server(ServerId(self.between(1, SERVERS)))
     }
 
-    /// A fault, and what undoes it.
+    /// Returns a random fault and the action that repairs it, if it needs one.
     fn fault(&mut self) -> (Action, Option<Action>) {
-        let (who, whom) = (self.somebody(), self.somebody());
-        let alone = |who| Action::Partition(vec![vec![who], vec![Selector::Rest]]);
+        let (first, second) = (self.server(), self.server());
+        let isolate = |server| Action::Partition(vec![vec![server], vec![Selector::Rest]]);
         match self.between(1, 6) {
-            1 => (Action::Crash(who), Some(Action::Restart(Selector::Down))),
-            2 => (Action::Pause(who), Some(Action::Resume(Selector::All))),
-            3 => (Action::TimeOut(who), None),
+            1 => (Action::Crash(first), Some(Action::Restart(Selector::Down))),
+            2 => (Action::Pause(first), Some(Action::Resume(Selector::All))),
+            3 => (Action::TimeOut(first), None),
             4 => {
-                let (from, to) = (who, whom);
+                let (from, to) = (first, second);
                 (Action::Cut { from, to }, Some(Action::Heal))
             }
             5 => {
-                let halves = vec![vec![who, whom], vec![Selector::Rest]];
+                let halves = vec![vec![first, second], vec![Selector::Rest]];
                 (Action::Partition(halves), Some(Action::Heal))
             }
-            _ => (alone(who), Some(Action::Heal)),
+            _ => (isolate(first), Some(Action::Heal)),
         }
     }
 }
 
-/// The scenario of a seed.
+/// Generates the scenario for `seed`.
 pub fn scenario(seed: u64) -> Scenario {
-    let mut dice = Dice(seed);
-    let mut steps = vec![(CHAOS_US, Action::Settle)];
-    let mut time_us = dice.between(250_000, 750_000);
-    while time_us < CHAOS_US {
-        let (fault, undo) = dice.fault();
-        let until_us = time_us + dice.between(50_000, 1_000_000);
+    let mut rng = FaultRng(seed);
+    let mut steps = vec![(FAULT_PHASE_US, Action::Settle)];
+    let mut time_us = rng.between(250_000, 750_000);
+    while time_us < FAULT_PHASE_US {
+        let (fault, undo) = rng.fault();
+        let until_us = time_us + rng.between(50_000, 1_000_000);
         steps.push((time_us, fault));
-        steps.extend(undo.map(|undo| (until_us.min(CHAOS_US - 1), undo)));
-        time_us += dice.between(250_000, 750_000);
+        steps.extend(undo.map(|undo| (until_us.min(FAULT_PHASE_US - 1), undo)));
+        time_us += rng.between(250_000, 750_000);
     }
     steps.sort_by_key(|(time_us, _)| *time_us);
     let step = |(time_us, action)| Step {
@@ -71,7 +72,7 @@ pub fn scenario(seed: u64) -> Scenario {
     };
     Scenario {
         seed,
-        until: Time(2 * CHAOS_US),
+        until: Time(2 * FAULT_PHASE_US),
         cluster: cluster(),
         steps: steps.into_iter().map(step).collect(),
         ..Scenario::default()

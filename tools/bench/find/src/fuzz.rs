@@ -1,5 +1,5 @@
-//! Seeds of our simulator, one after the other, as `raftworks fuzz --disable-rule` plays
-//! them: 24 properties after every event, and a healed cluster must recover.
+//! Fuzzing strategies. Like `raftworks fuzz --disable-rule`, they simulate consecutive seeds, check
+//! 24 properties after every event and require the cluster to recover once the faults stop.
 
 use std::sync::Arc;
 
@@ -7,52 +7,52 @@ use raftworks_sim::shrink::Target;
 use raftworks_sim::swarm;
 use raftworks_sim::{Rule, Scenario};
 
-use crate::search::{Budget, Look, Search, Stopwatch};
+use crate::search::{Budget, Search, Stopwatch, TrialResult};
 
-/// So many seeds lie between two starts.
-const APART: u64 = 1_000_000;
+/// Distance between the first seeds of consecutive trials.
+const SEEDS_PER_TRIAL: u64 = 1_000_000;
 
-/// What becomes of seeds.
-pub struct Seeds {
+/// A strategy that generates and simulates one scenario per seed.
+pub struct Fuzzer {
     pub name: &'static str,
     pub scenario: fn(u64) -> Scenario,
 }
 
-impl Seeds {
-    fn play(&self, seed: u64, without: Option<Rule>) -> Option<Target> {
+impl Fuzzer {
+    fn run_seed(&self, seed: u64, disabled: Option<Rule>) -> Option<Target> {
         let mut scenario = (self.scenario)(seed);
-        if let Some(rule) = without {
+        if let Some(rule) = disabled {
             scenario.cluster.options.rules.switch(rule, false);
         }
         Target::reached_in(&swarm::play(Arc::new(scenario), seed))
     }
 }
 
-impl Search for Seeds {
+impl Search for Fuzzer {
     fn name(&self) -> &'static str {
         self.name
     }
 
-    fn look(&self, rule: Rule, start: u64, budget: &Budget) -> Look {
-        let mut watch = Stopwatch::start();
-        let mut tried = 0;
-        while tried < budget.runs && watch.seconds() < budget.seconds {
-            let seed = start * APART + tried;
-            tried += 1;
-            let Some(target) = self.play(seed, Some(rule)) else {
+    fn run_trial(&self, rule: Rule, trial: u64, budget: &Budget) -> TrialResult {
+        let mut stopwatch = Stopwatch::start();
+        let mut attempts = 0;
+        while attempts < budget.runs && stopwatch.seconds() < budget.seconds {
+            let seed = trial * SEEDS_PER_TRIAL + attempts;
+            attempts += 1;
+            let Some(target) = self.run_seed(seed, Some(rule)) else {
                 continue;
             };
-            if watch.hold(|| self.play(seed, None)).is_none() {
-                return Look {
-                    tried,
-                    seconds: watch.seconds(),
+            if stopwatch.exclude(|| self.run_seed(seed, None)).is_none() {
+                return TrialResult {
+                    attempts,
+                    seconds: stopwatch.seconds(),
                     found: Some(target.name()),
                 };
             }
         }
-        Look {
-            tried,
-            seconds: watch.seconds(),
+        TrialResult {
+            attempts,
+            seconds: stopwatch.seconds(),
             found: None,
         }
     }

@@ -1,14 +1,15 @@
-//! How long it takes to find that a rule of Raft is missing: for each rule that can be
-//! switched off, the median of many starts, by our swarm, by the same without member
-//! changes, by the same cluster in the same weather each time, and by stateright's two
-//! searches over a model of real servers.
+//! Measures how quickly different testing strategies detect a disabled rule of Raft.
 //!
-//! A find counts only when the same seed with the rule is without a fault. The sides do
-//! not look at the same: a seed of ours is ten seconds of a cluster of one to seven
-//! servers with disks, clocks, clients, members and snapshots, judged by 24 properties
-//! and by whether it recovers; a state of the model is one of three servers and what
-//! they have sent, judged by five. Where a rule makes no difference in the model, that
-//! is said, and found out by taking the same steps with it and without it.
+//! For each rule, it reports the median over many trials of five strategies: swarm fuzzing, swarm
+//! fuzzing without membership changes, fuzzing with fixed settings, and Stateright's breadth-first
+//! and random searches of the model. A failure counts only if the same seed passes with the rule
+//! enabled.
+//!
+//! The strategies cover different ground. A fuzzer run simulates ten seconds of one to seven
+//! servers with disks, clocks, clients, membership changes and snapshots, and checks 24 properties
+//! and liveness. The model has three servers and five safety properties. Rules that do not affect
+//! the model are detected by taking the same steps with and without them, and are marked in the
+//! output.
 
 mod fixed_config;
 mod fuzz;
@@ -21,51 +22,51 @@ use std::process::ExitCode;
 use raftworks_sim::Rule;
 use raftworks_sim::swarm::{self, Profile};
 
-use fuzz::Seeds;
-use model_check::{BreadthFirst, Walks};
+use fuzz::Fuzzer;
+use model_check::{BreadthFirst, RandomWalks};
 use report::{Row, Score, Summary};
 use search::{Budget, Search};
 
-/// Ten minutes for all rules.
-const USUAL: Budget = Budget {
-    starts: 21,
+/// Limits with which all rules take about ten minutes in total.
+const DEFAULT_BUDGET: Budget = Budget {
+    trials: 21,
     runs: 10_000,
     seconds: 0.5,
     states: 700_000,
 };
 
 const USAGE: &str =
-    "usage: find [--starts N] [--runs N] [--seconds N] [--states N] [--rule NAME] [--only swarm]";
+    "usage: find [--trials N] [--runs N] [--seconds N] [--states N] [--rule NAME] [--only swarm]";
 
-/// What was asked for.
-struct Wish {
+/// Command-line options.
+struct Options {
     budget: Budget,
     rules: Vec<Rule>,
-    /// For comparing two versions of the swarm, the other searches are a waste of time.
+    /// Whether to skip the other strategies, for example when comparing two versions of the fuzzer.
     only_swarm: bool,
 }
 
-impl Wish {
-    fn parse(mut words: impl Iterator<Item = String>) -> Option<Wish> {
-        let mut wish = Wish {
-            budget: USUAL,
+impl Options {
+    fn parse(mut arguments: impl Iterator<Item = String>) -> Option<Options> {
+        let mut options = Options {
+            budget: DEFAULT_BUDGET,
             rules: Rule::all(),
             only_swarm: false,
         };
-        while let Some(word) = words.next() {
-            let value = words.next()?;
-            let budget = &mut wish.budget;
-            match word.as_str() {
-                "--starts" => budget.starts = value.parse().ok().filter(|&n| n > 0)?,
+        while let Some(flag) = arguments.next() {
+            let value = arguments.next()?;
+            let budget = &mut options.budget;
+            match flag.as_str() {
+                "--trials" => budget.trials = value.parse().ok().filter(|&n| n > 0)?,
                 "--runs" => budget.runs = value.parse().ok()?,
                 "--seconds" => budget.seconds = value.parse().ok()?,
                 "--states" => budget.states = value.parse().ok().filter(|&n| n > 0)?,
-                "--rule" => wish.rules = vec![Rule::find(&value)?],
-                "--only" if value == "swarm" => wish.only_swarm = true,
+                "--rule" => options.rules = vec![Rule::find(&value)?],
+                "--only" if value == "swarm" => options.only_swarm = true,
                 _ => return None,
             }
         }
-        Some(wish)
+        Some(options)
     }
 }
 
@@ -78,28 +79,28 @@ fn searches() -> [Box<dyn Search>; 5] {
         };
         swarm::scenario(seed, &fixed)
     };
-    let seeds = |name, scenario| Box::new(Seeds { name, scenario });
+    let fuzzer = |name, scenario| Box::new(Fuzzer { name, scenario });
     [
-        seeds("swarm", swarm),
-        seeds("fixed members", fixed),
-        seeds("steady weather", fixed_config::scenario),
+        fuzzer("swarm", swarm),
+        fuzzer("fixed members", fixed),
+        fuzzer("fixed settings", fixed_config::scenario),
         Box::new(BreadthFirst),
-        Box::new(Walks),
+        Box::new(RandomWalks),
     ]
 }
 
-/// All searches for one rule, their starts interleaved.
+/// Runs every strategy with `rule` disabled, interleaving their trials.
 fn measure(rule: Rule, searches: &[Box<dyn Search>], budget: &Budget) -> Row {
-    let in_model = model_check::differs(rule);
-    let starts = searches.iter().map(|search| {
-        let matters = in_model || !search.in_model();
-        if matters { search.starts(budget) } else { 0 }
+    let affects_model = model_check::affects_model(rule);
+    let trials = searches.iter().map(|search| {
+        let applies = affects_model || !search.uses_model();
+        if applies { search.trials(budget) } else { 0 }
     });
-    let mut scores: Vec<Score> = starts.map(Score::of).collect();
-    for start in 0..budget.starts {
+    let mut scores: Vec<Score> = trials.map(Score::new).collect();
+    for trial in 0..budget.trials {
         for (search, score) in searches.iter().zip(&mut scores) {
-            if score.wants_more() {
-                score.add(search.look(rule, start as u64, budget));
+            if score.needs_more_trials() {
+                score.add(search.run_trial(rule, trial as u64, budget));
             }
         }
     }
@@ -107,22 +108,22 @@ fn measure(rule: Rule, searches: &[Box<dyn Search>], budget: &Budget) -> Row {
 }
 
 fn main() -> ExitCode {
-    let Some(wish) = Wish::parse(std::env::args().skip(1)) else {
+    let Some(options) = Options::parse(std::env::args().skip(1)) else {
         eprintln!("{USAGE}\nrules: {}", names(&Rule::all()));
         return ExitCode::from(2);
     };
-    let budget = &wish.budget;
+    let budget = &options.budget;
     if let Some(found) = BreadthFirst::control(budget) {
-        eprintln!("{found} does not hold in the model although no rule is missing");
+        eprintln!("{found} is violated in the model with all rules enabled");
         return ExitCode::FAILURE;
     }
     let mut searches = Vec::from(searches());
-    if wish.only_swarm {
+    if options.only_swarm {
         searches.truncate(1);
     }
-    report::print_head(&searches, budget);
+    report::print_header(&searches, budget);
     let mut summary = Summary::default();
-    for &rule in &wish.rules {
+    for &rule in &options.rules {
         let row = measure(rule, &searches, budget);
         row.print();
         summary.add(&row);

@@ -1,55 +1,55 @@
-//! Stateright over the model of three real servers: all states in order, and random
-//! walks. Five safety properties are checked in each state.
+//! Model checking strategies: breadth-first search and random walks with Stateright. Both check
+//! five safety properties in each state.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
-use explore::cases::rooms;
-use explore::model::{Bounds, Cluster, Step};
+use explore::cases::cases;
+use explore::model::{Bounds, Cluster, Transition};
 use raftworks_sim::Rule;
 use stateright::{Checker, Chooser, Expectation, HasDiscoveries, Model, Property, UniformChooser};
 
-use crate::search::{Budget, Look, Search, Stopwatch};
+use crate::search::{Budget, Search, Stopwatch, TrialResult};
 
-/// So many states are visited by walks between two looks at the clock, and then another
-/// room is walked through.
-const STATES_AT_ONCE: usize = 200;
-/// So many walks in each room are compared to see whether a rule makes a difference.
-const COMPARED: u64 = 100;
+/// Number of states that random walks visit before checking the time and moving to the next case.
+const STATES_PER_BATCH: usize = 200;
+/// Number of walks per case that test whether a rule affects the model.
+const COMPARISON_WALKS: u64 = 100;
 
-type Dice = <UniformChooser as Chooser<Bounds>>::State;
+type ChooserState = <UniformChooser as Chooser<Bounds>>::State;
 
-/// Any step is as likely as any other.
-fn uniform() -> impl Chooser<Bounds, State = Dice> {
+/// Returns a chooser that picks transitions uniformly at random.
+fn uniform() -> impl Chooser<Bounds, State = ChooserState> {
     UniformChooser
 }
 
-/// The rooms of `cargo xtask model-check`: whoever looks for a mistake does not know which
-/// of them shows it.
+/// Returns the bounds of the cases in `cargo xtask model-check`. All are searched, because a tester
+/// would not know in advance which one exposes a bug.
 fn all_bounds() -> impl Iterator<Item = Bounds> {
-    let bounds = rooms().into_iter().map(|room| room.bounds);
-    // Those that ask who can lead remember it of servers with all rules.
-    bounds.filter(|bounds| bounds.goes_on.is_none())
+    let bounds = cases().into_iter().map(|case| case.bounds);
+    // Skip the recoverability cases, whose cache is valid only with all rules enabled.
+    bounds.filter(|bounds| bounds.recoverable.is_none())
 }
 
-/// The same servers without a rule, if that is one of the core's.
-fn without(rule: Rule, mut bounds: Bounds) -> Bounds {
+/// Disables `rule` in `bounds`. Rules that do not belong to the core are ignored.
+fn disable_rule(rule: Rule, mut bounds: Bounds) -> Bounds {
     if let Rule::Raft(rule) = rule {
-        bounds.broken.switch(rule, false);
+        bounds.disabled_rules.switch(rule, false);
     }
     bounds
 }
 
-/// Whether a rule makes a difference in the model: the same random steps are taken
-/// with it and without it, until a server, a disk or a message is another.
-pub fn differs(rule: Rule) -> bool {
+/// Returns whether disabling `rule` changes the model's behavior. Takes the same random walks with
+/// and without the rule, and compares the states after each step.
+pub fn affects_model(rule: Rule) -> bool {
     all_bounds().any(|with| {
-        let without = without(rule, with.clone());
-        (0..COMPARED).any(|seed| walk_differs([&with, &without], &mut uniform().new_state(seed)))
+        let without = disable_rule(rule, with.clone());
+        (0..COMPARISON_WALKS)
+            .any(|seed| walk_differs([&with, &without], &mut uniform().new_state(seed)))
     })
 }
 
-fn walk_differs([with, without]: [&Bounds; 2], dice: &mut Dice) -> bool {
+fn walk_differs([with, without]: [&Bounds; 2], rng: &mut ChooserState) -> bool {
     let mut both = with.init_states().pop().zip(without.init_states().pop());
     let mut steps = Vec::new();
     while let Some((state, other)) = both {
@@ -62,7 +62,7 @@ fn walk_differs([with, without]: [&Bounds; 2], dice: &mut Dice) -> bool {
             if steps.is_empty() {
                 break None;
             }
-            let step = steps.swap_remove(uniform().choose_action(dice, &state, &steps));
+            let step = steps.swap_remove(uniform().choose_action(rng, &state, &steps));
             let next = with.next_state(&state, step.clone());
             match (next, without.next_state(&other, step)) {
                 (Some(next), Some(other)) => break Some((next, other)),
@@ -74,45 +74,46 @@ fn walk_differs([with, without]: [&Bounds; 2], dice: &mut Dice) -> bool {
     false
 }
 
-/// What failed in a search that stops at the first failure.
+/// Returns the name of the invariant that a finished search violated, if any.
 fn failure(checker: &impl Checker<Bounds>) -> Option<&'static str> {
     let properties = checker.model().properties();
-    let mut always = properties
+    let mut invariants = properties
         .iter()
         .filter(|property| property.expectation == Expectation::Always)
         .map(|property| property.name);
     let found = checker.discoveries();
-    always.find(|name| found.contains_key(name))
+    invariants.find(|name| found.contains_key(name))
 }
 
-/// Every state of one room after the other, those after fewer steps first.
+/// Breadth-first search of each case in turn.
 pub struct BreadthFirst;
 
 impl BreadthFirst {
-    /// Visits so many states, and says how many it were and what failed.
-    fn visit(rule: Option<Rule>, most_states: usize) -> (usize, Option<&'static str>) {
+    /// Visits up to about `max_states` states. Returns the number visited and the violated
+    /// property.
+    fn visit(rule: Option<Rule>, max_states: usize) -> (usize, Option<&'static str>) {
         let mut visited = 0;
         for bounds in all_bounds() {
             let bounds = match rule {
-                Some(rule) => without(rule, bounds),
+                Some(rule) => disable_rule(rule, bounds),
                 None => bounds,
             };
             let checker = bounds.checker().threads(1);
             let checker = checker
-                .target_state_count(most_states - visited)
+                .target_state_count(max_states - visited)
                 .finish_when(HasDiscoveries::AnyFailures)
                 .spawn_bfs()
                 .join();
             visited += checker.state_count();
             let failure = failure(&checker);
-            if failure.is_some() || visited >= most_states {
+            if failure.is_some() || visited >= max_states {
                 return (visited, failure);
             }
         }
         (visited, None)
     }
 
-    /// What it finds in Raft itself, which is nothing.
+    /// Searches with all rules enabled, which must not find a violation.
     pub fn control(budget: &Budget) -> Option<&'static str> {
         BreadthFirst::visit(None, budget.states).1
     }
@@ -123,47 +124,49 @@ impl Search for BreadthFirst {
         "all states"
     }
 
-    fn in_model(&self) -> bool {
+    fn uses_model(&self) -> bool {
         true
     }
 
-    /// It goes the same way each time.
-    fn starts(&self, _: &Budget) -> usize {
+    /// The search is deterministic, so one trial is enough.
+    fn trials(&self, _: &Budget) -> usize {
         1
     }
 
-    fn look(&self, rule: Rule, _: u64, budget: &Budget) -> Look {
-        let watch = Stopwatch::start();
+    fn run_trial(&self, rule: Rule, _: u64, budget: &Budget) -> TrialResult {
+        let stopwatch = Stopwatch::start();
         let (states, found) = BreadthFirst::visit(Some(rule), budget.states);
-        Look {
-            tried: states as u64,
-            seconds: watch.seconds(),
+        TrialResult {
+            attempts: states as u64,
+            seconds: stopwatch.seconds(),
             found,
         }
     }
 }
 
-/// Walks that take any step that is possible, to their ends.
-pub struct Walks;
+/// Random walks, each of which continues until no transition is enabled.
+pub struct RandomWalks;
 
-/// The model of a search by walks. Stateright cannot tell which steps led to what a walk
-/// found when some step of it was none, so that what failed is kept here.
-struct Walked {
+/// Model wrapper that counts walks and records the first violated property.
+///
+/// Stateright cannot reconstruct the path to a discovery if `next_state` returned `None` during the
+/// walk, so its own list of discoveries is unusable here.
+struct WalkModel {
     bounds: Bounds,
-    first: Cluster,
-    always: Vec<Property<Bounds>>,
+    initial_state: Cluster,
+    invariants: Vec<Property<Bounds>>,
     walks: AtomicU64,
     failed: OnceLock<&'static str>,
 }
 
-impl Walked {
-    fn new(bounds: Bounds) -> Option<Walked> {
-        let mut always = bounds.properties();
-        always.retain(|property| property.expectation == Expectation::Always);
-        Some(Walked {
-            first: bounds.init_states().pop()?,
+impl WalkModel {
+    fn new(bounds: Bounds) -> Option<WalkModel> {
+        let mut invariants = bounds.properties();
+        invariants.retain(|property| property.expectation == Expectation::Always);
+        Some(WalkModel {
+            initial_state: bounds.init_states().pop()?,
             bounds,
-            always,
+            invariants,
             walks: AtomicU64::new(0),
             failed: OnceLock::new(),
         })
@@ -171,7 +174,7 @@ impl Walked {
 
     fn is_safe(&self, state: &Cluster) -> bool {
         let holds = |property: &&Property<Bounds>| (property.condition)(&self.bounds, state);
-        match self.always.iter().find(|property| !holds(property)) {
+        match self.invariants.iter().find(|property| !holds(property)) {
             Some(failed) => {
                 self.failed.get_or_init(|| failed.name);
                 false
@@ -181,39 +184,40 @@ impl Walked {
     }
 }
 
-impl Model for Walked {
+impl Model for WalkModel {
     type State = Cluster;
-    type Action = Step;
+    type Action = Transition;
 
-    /// Each walk begins here.
+    /// Stateright calls this once per walk.
     fn init_states(&self) -> Vec<Cluster> {
         self.walks.fetch_add(1, Relaxed);
-        vec![self.first.clone()]
+        vec![self.initial_state.clone()]
     }
 
-    fn actions(&self, state: &Cluster, steps: &mut Vec<Step>) {
+    fn actions(&self, state: &Cluster, steps: &mut Vec<Transition>) {
         self.bounds.actions(state, steps);
     }
 
-    fn next_state(&self, state: &Cluster, step: Step) -> Option<Cluster> {
+    fn next_state(&self, state: &Cluster, step: Transition) -> Option<Cluster> {
         self.bounds.next_state(state, step)
     }
 
-    fn properties(&self) -> Vec<Property<Walked>> {
-        vec![Property::always("all", |model: &Walked, state| {
+    fn properties(&self) -> Vec<Property<WalkModel>> {
+        vec![Property::always("all", |model: &WalkModel, state| {
             model.is_safe(state)
         })]
     }
 }
 
-/// Walks until something fails, or for so many states: how many walks that took.
+/// Walks until a property fails or [`STATES_PER_BATCH`] states have been visited. Returns the
+/// number of walks and the violated property.
 fn walk(bounds: Bounds, seed: u64) -> (u64, Option<&'static str>) {
-    let Some(model) = Walked::new(bounds) else {
+    let Some(model) = WalkModel::new(bounds) else {
         return (0, None);
     };
     let checker = model.checker().threads(1);
     let checker = checker
-        .target_state_count(STATES_AT_ONCE)
+        .target_state_count(STATES_PER_BATCH)
         .finish_when(HasDiscoveries::AnyFailures)
         .spawn_simulation(seed, UniformChooser)
         .join();
@@ -221,35 +225,35 @@ fn walk(bounds: Bounds, seed: u64) -> (u64, Option<&'static str>) {
     (model.walks.load(Relaxed), model.failed.get().copied())
 }
 
-impl Search for Walks {
+impl Search for RandomWalks {
     fn name(&self) -> &'static str {
         "walks"
     }
 
-    fn in_model(&self) -> bool {
+    fn uses_model(&self) -> bool {
         true
     }
 
-    fn look(&self, rule: Rule, start: u64, budget: &Budget) -> Look {
-        let mut watch = Stopwatch::start();
-        let mut tried = 0;
-        for (seed, with) in (start << 32..).zip(all_bounds().collect::<Vec<_>>().iter().cycle()) {
-            if tried >= budget.runs || watch.seconds() >= budget.seconds {
+    fn run_trial(&self, rule: Rule, trial: u64, budget: &Budget) -> TrialResult {
+        let mut stopwatch = Stopwatch::start();
+        let mut attempts = 0;
+        for (seed, with) in (trial << 32..).zip(all_bounds().collect::<Vec<_>>().iter().cycle()) {
+            if attempts >= budget.runs || stopwatch.seconds() >= budget.seconds {
                 break;
             }
-            let (walks, found) = walk(without(rule, with.clone()), seed);
-            tried += walks;
-            if found.is_some() && watch.hold(|| walk(with.clone(), seed)).1.is_none() {
-                return Look {
-                    tried,
-                    seconds: watch.seconds(),
+            let (walks, found) = walk(disable_rule(rule, with.clone()), seed);
+            attempts += walks;
+            if found.is_some() && stopwatch.exclude(|| walk(with.clone(), seed)).1.is_none() {
+                return TrialResult {
+                    attempts,
+                    seconds: stopwatch.seconds(),
                     found,
                 };
             }
         }
-        Look {
-            tried,
-            seconds: watch.seconds(),
+        TrialResult {
+            attempts,
+            seconds: stopwatch.seconds(),
             found: None,
         }
     }

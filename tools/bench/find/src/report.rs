@@ -1,91 +1,91 @@
-//! What the starts of a search come to, and how that is printed.
+//! Aggregates trial results and prints them as a table.
 
 use raftworks_sim::Rule;
 
-use crate::search::{Budget, Look, Search};
+use crate::search::{Budget, Search, TrialResult};
 
-/// What a search came to for a rule.
+/// Results of one strategy for one rule.
 pub struct Score {
-    /// How many starts there are; none where the rule makes no difference.
-    starts: usize,
-    looks: Vec<Look>,
+    /// Number of planned trials, or 0 if the strategy cannot detect the rule.
+    trials: usize,
+    results: Vec<TrialResult>,
 }
 
-/// The middle one of all starts.
+/// Median number of attempts and median time over all trials.
 #[derive(Clone, Copy)]
 struct Median {
-    tried: u64,
+    attempts: u64,
     seconds: f64,
     found: Option<&'static str>,
 }
 
 impl Score {
-    pub fn of(starts: usize) -> Score {
+    pub fn new(trials: usize) -> Score {
         Score {
-            starts,
-            looks: Vec::new(),
+            trials,
+            results: Vec::new(),
         }
     }
 
-    pub fn add(&mut self, look: Look) {
-        self.looks.push(look);
+    pub fn add(&mut self, result: TrialResult) {
+        self.results.push(result);
     }
 
     fn found(&self) -> usize {
-        let found = self.looks.iter().filter(|look| look.found.is_some());
+        let found = self.results.iter().filter(|result| result.found.is_some());
         found.count()
     }
 
-    /// Once more than half of the starts were in vain, so is the median.
-    pub fn wants_more(&self) -> bool {
-        let in_vain = self.looks.len() - self.found();
-        self.looks.len() < self.starts && in_vain <= self.starts / 2
+    /// Returns whether another trial is needed. Once more than half of them have found nothing, the
+    /// median is known to be a miss.
+    pub fn needs_more_trials(&self) -> bool {
+        let misses = self.results.len() - self.found();
+        self.results.len() < self.trials && misses <= self.trials / 2
     }
 
-    /// Starts in vain come last, and so would those that were spared.
+    /// Returns the median, or `None` if no trial ran. Misses and skipped trials sort last.
     fn median(&self) -> Option<Median> {
-        let middle = (self.starts / 2).min(self.looks.len().checked_sub(1)?);
-        let middle_by = |measure: fn(&Look) -> f64| {
-            let mut looks: Vec<&Look> = self.looks.iter().collect();
-            let order = |look: &Look| (look.found.is_none(), measure(look));
-            looks.sort_by(|a, b| {
-                let ((a_vain, a), (b_vain, b)) = (order(a), order(b));
-                a_vain.cmp(&b_vain).then(a.total_cmp(&b))
+        let middle = (self.trials / 2).min(self.results.len().checked_sub(1)?);
+        let middle_by = |measure: fn(&TrialResult) -> f64| {
+            let mut results: Vec<&TrialResult> = self.results.iter().collect();
+            let order = |result: &TrialResult| (result.found.is_none(), measure(result));
+            results.sort_by(|a, b| {
+                let ((a_missed, a), (b_missed, b)) = (order(a), order(b));
+                a_missed.cmp(&b_missed).then(a.total_cmp(&b))
             });
-            looks[middle]
+            results[middle]
         };
-        let by_time = middle_by(|look| look.seconds);
+        let by_time = middle_by(|result| result.seconds);
         Some(Median {
-            tried: middle_by(|look| look.tried as f64).tried,
+            attempts: middle_by(|result| result.attempts as f64).attempts,
             seconds: by_time.seconds,
             found: by_time.found,
         })
     }
 
-    /// How many runs or states the middle start took, or how many starts of how many found
-    /// something; its time, and that as a multiple of the swarm's.
+    /// Formats the median number of runs or states, the median time and its ratio to the swarm's.
+    /// If the median is a miss, the first column counts the successful trials instead.
     fn cell(&self, swarm: Option<Median>) -> String {
         let Some(median) = self.median() else {
             return cell(["-", "-", "-"]);
         };
-        let (tried, more) = match median.found {
-            Some(_) => (median.tried.to_string(), ""),
-            None => (format!("{} of {}", self.found(), self.looks.len()), ">"),
+        let (attempts, bound) = match median.found {
+            Some(_) => (median.attempts.to_string(), ""),
+            None => (format!("{} of {}", self.found(), self.results.len()), ">"),
         };
-        let time = format!("{more}{}", time(median.seconds));
+        let time = format!("{bound}{}", time(median.seconds));
         let ratio = swarm.map(|swarm| (swarm.found, median.seconds / swarm.seconds));
         let ratio = match ratio {
-            Some((Some(_), ratio)) => format!("{more}{ratio:.1}"),
-            Some((None, ratio)) if more.is_empty() => format!("<{ratio:.1}"),
+            Some((Some(_), ratio)) => format!("{bound}{ratio:.1}"),
+            Some((None, ratio)) if bound.is_empty() => format!("<{ratio:.1}"),
             _ => "-".to_owned(),
         };
-        cell([&tried, &time, &ratio])
+        cell([&attempts, &time, &ratio])
     }
 }
 
-/// Three columns.
-fn cell([tried, time, ratio]: [&str; 3]) -> String {
-    format!("{tried:>9} {time:>8} {ratio:>7}")
+fn cell([attempts, time, ratio]: [&str; 3]) -> String {
+    format!("{attempts:>9} {time:>8} {ratio:>7}")
 }
 
 fn time(seconds: f64) -> String {
@@ -96,7 +96,7 @@ fn time(seconds: f64) -> String {
     }
 }
 
-/// What all searches came to for a rule.
+/// Results of all strategies for one rule.
 pub struct Row {
     pub rule: Rule,
     pub scores: Vec<Score>,
@@ -112,21 +112,22 @@ impl Row {
     }
 }
 
-/// What the table begins with.
-pub fn print_head(searches: &[Box<dyn Search>], budget: &Budget) {
+/// Prints the legend and the column headings.
+pub fn print_header(searches: &[Box<dyn Search>], budget: &Budget) {
     let Budget {
-        starts,
+        trials,
         runs,
         seconds,
         states,
     } = budget;
     println!(
-        "until a missing rule is found: the median of {starts} starts, in CPU time of one \
-         thread; ratios are to the swarm,\nabove 1 takes longer. A start ends after \
-         {runs} runs or {seconds} s; all states in order are visited once,\nand {states} \
-         of them at most. \"1 of 12\" starts: more than half found nothing. \"-\": without the \
-         rule, the model\nof three servers behaves as with it. The property is the one that \
-         the swarm found, if it found any.\n"
+        "Time to detect a disabled rule: median of {trials} trials, in CPU time of one thread.\n\
+         Ratios are relative to the swarm, and lower is better.\n\
+         A trial stops after {runs} runs or {seconds} s. The breadth-first search runs once and \
+         stops after {states} states.\n\
+         \"1 of 12\" counts successful trials if most found nothing. \"-\" means that the rule \
+         does not affect the model.\n\
+         The last column is the violated property, from the first strategy that found one.\n"
     );
     let names = searches.iter().map(|search| search.name());
     let names: String = names.map(|name| format!("{name:>26}")).collect();
@@ -135,13 +136,13 @@ pub fn print_head(searches: &[Box<dyn Search>], budget: &Budget) {
     println!("{:<28}{columns}  property", "rule");
 }
 
-/// What it comes to over all rules.
+/// Totals over all rules, with one vector element per strategy.
 #[derive(Default)]
 pub struct Summary {
-    /// For each search the rules that it was asked for, and those that it found.
-    asked: Vec<usize>,
+    /// Number of rules that the strategy was run on. `found` counts those that it detected.
+    applicable: Vec<usize>,
     found: Vec<usize>,
-    /// Its times in those of the swarm, where both found something.
+    /// Median times relative to the swarm's, for the rules that both detected.
     ratios: Vec<Vec<f64>>,
     rules: usize,
 }
@@ -149,36 +150,37 @@ pub struct Summary {
 impl Summary {
     pub fn add(&mut self, row: &Row) {
         let searches = row.scores.len();
-        self.asked.resize(searches, 0);
+        self.applicable.resize(searches, 0);
         self.found.resize(searches, 0);
         self.ratios.resize(searches, Vec::new());
         self.rules += 1;
         let swarm = row.scores[0]
             .median()
             .filter(|median| median.found.is_some());
-        for (place, score) in row.scores.iter().enumerate() {
+        for (index, score) in row.scores.iter().enumerate() {
             let Some(median) = score.median() else {
                 continue;
             };
-            self.asked[place] += 1;
+            self.applicable[index] += 1;
             if median.found.is_none() {
                 continue;
             }
-            self.found[place] += 1;
-            self.ratios[place].extend(swarm.map(|swarm| median.seconds / swarm.seconds));
+            self.found[index] += 1;
+            self.ratios[index].extend(swarm.map(|swarm| median.seconds / swarm.seconds));
         }
     }
 
     pub fn print(&mut self, searches: &[Box<dyn Search>]) {
         println!("\nof {} rules:", self.rules);
-        for (place, search) in searches.iter().enumerate() {
-            let ratios = &mut self.ratios[place];
+        for (index, search) in searches.iter().enumerate() {
+            let ratios = &mut self.ratios[index];
             ratios.sort_by(f64::total_cmp);
-            let (name, found, asked) = (search.name(), self.found[place], self.asked[place]);
-            print!("  {name:<24} found {found:>2} missing, of {asked} that matter where it looks");
+            let (name, found, applicable) =
+                (search.name(), self.found[index], self.applicable[index]);
+            print!("  {name:<24} detected {found:>2} of {applicable} applicable");
             match ratios.get(ratios.len() / 2) {
-                Some(ratio) if place > 0 => println!(
-                    "; median ratio {ratio:.1} over the {} that the swarm found, too",
+                Some(ratio) if index > 0 => println!(
+                    "; median ratio {ratio:.1} over the {} that the swarm also detected",
                     ratios.len()
                 ),
                 _ => println!(),

@@ -1,74 +1,74 @@
-//! What all searches have in common: where they begin, when they give up, and what
-//! they come back with.
+//! The interface, limits and results that all search strategies share.
 
 use cpu_time::ProcessTime;
 use raftworks_sim::Rule;
 
-/// When a search gives up.
+/// Limits on the effort spent per strategy and rule.
 #[derive(Clone, Copy, Debug)]
 pub struct Budget {
-    /// From how many starts each search sets out, but for one that always goes the same way.
-    pub starts: usize,
-    /// The most runs of a start: seeds of a swarm, or random walks.
+    /// Number of trials for randomized strategies.
+    pub trials: usize,
+    /// Maximum number of seeds or random walks per trial.
     pub runs: u64,
-    /// The most CPU time of a start.
+    /// Maximum CPU time per trial.
     pub seconds: f64,
-    /// The most states that are visited in order.
+    /// Maximum number of states for the breadth-first search.
     pub states: usize,
 }
 
-/// What a search came back with.
-pub struct Look {
-    /// How many runs, or states, that took.
-    pub tried: u64,
-    /// The CPU time of one thread, without that of the control.
+/// Result of one trial.
+pub struct TrialResult {
+    /// Number of runs simulated or states visited.
+    pub attempts: u64,
+    /// CPU time, excluding control runs with the rule enabled.
     pub seconds: f64,
-    /// What was violated, if anything was.
+    /// Name of the violated property, if any.
     pub found: Option<&'static str>,
 }
 
-/// A way of looking for what goes wrong without a rule.
+/// A strategy for finding a failure that is caused by a disabled rule.
 pub trait Search {
-    /// What it is called.
+    /// Returns the name shown in the report.
     fn name(&self) -> &'static str;
 
-    /// Whether it visits the states of the model, in which some rules make no difference.
-    fn in_model(&self) -> bool {
+    /// Returns whether the strategy searches the Stateright model, which some rules do not affect.
+    fn uses_model(&self) -> bool {
         false
     }
 
-    /// From how many starts it is worth while to set out.
-    fn starts(&self, budget: &Budget) -> usize {
-        budget.starts
+    /// Returns the number of trials to run.
+    fn trials(&self, budget: &Budget) -> usize {
+        budget.trials
     }
 
-    /// Looks from this start on. What it finds does not happen with the rule.
-    fn look(&self, rule: Rule, start: u64, budget: &Budget) -> Look;
+    /// Runs one trial with `rule` disabled. Reports only failures that do not occur with it
+    /// enabled.
+    fn run_trial(&self, rule: Rule, trial: u64, budget: &Budget) -> TrialResult;
 }
 
-/// A clock that can be held while something happens that does not count.
+/// A CPU timer that can exclude some work from the measurement.
 pub struct Stopwatch {
-    begin: ProcessTime,
-    held_seconds: f64,
+    started: ProcessTime,
+    excluded_seconds: f64,
 }
 
 impl Stopwatch {
     pub fn start() -> Stopwatch {
         Stopwatch {
-            begin: ProcessTime::now(),
-            held_seconds: 0.0,
+            started: ProcessTime::now(),
+            excluded_seconds: 0.0,
         }
     }
 
     pub fn seconds(&self) -> f64 {
-        self.begin.elapsed().as_secs_f64() - self.held_seconds
+        self.started.elapsed().as_secs_f64() - self.excluded_seconds
     }
 
-    /// Does this on nobody's time.
-    pub fn hold<T>(&mut self, work: impl FnOnce() -> T) -> T {
+    /// Runs `work` without counting its time.
+    pub fn exclude<T>(&mut self, work: impl FnOnce() -> T) -> T {
         let before = self.seconds();
         let result = work();
-        self.held_seconds += self.seconds() - before;
+        self.excluded_seconds += self.seconds() - before;
         result
     }
 }

@@ -1,6 +1,8 @@
-//! Plays seeds of the swarm until something fails, and says how long that took:
-//! `watch FIRST-SEED SECONDS`. It is built with a copy of the core that has mistakes in
-//! it, and so small that this takes little time.
+//! Fuzzes consecutive seeds until one fails or the time limit is reached.
+//!
+//! Usage: `fuzzer FIRST-SEED SECONDS`. On a failure, prints the seed, the CPU time in seconds and
+//! the name of the failure. Mutation testing builds this program against a mutated core, because it
+//! compiles faster than the full CLI.
 
 use std::panic::catch_unwind;
 use std::process::ExitCode;
@@ -11,26 +13,29 @@ use raftworks_sim::shrink::Target;
 use raftworks_sim::swarm;
 
 fn main() -> ExitCode {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    let numbers: Vec<u64> = words.iter().filter_map(|word| word.parse().ok()).collect();
-    let &[first, seconds] = &numbers[..] else {
+    let arguments: Vec<String> = std::env::args().skip(1).collect();
+    let numbers: Vec<u64> = arguments
+        .iter()
+        .filter_map(|argument| argument.parse().ok())
+        .collect();
+    let &[first_seed, seconds] = &numbers[..] else {
         eprintln!("usage: fuzzer FIRST-SEED SECONDS");
         return ExitCode::from(2);
     };
     std::panic::set_hook(Box::new(|_| {}));
-    let begin = ProcessTime::now();
-    for seed in first.. {
+    let start = ProcessTime::now();
+    for seed in first_seed.. {
         let outcome = catch_unwind(|| swarm::run(seed, &Profile::default()));
-        let found = match &outcome {
+        let failure = match &outcome {
             Ok(outcome) => Target::reached_in(outcome).map(Target::name),
             Err(_) => Some("a panic"),
         };
-        let spent = begin.elapsed().as_secs_f64();
-        if let Some(name) = found {
-            println!("{seed} {spent:.2} {name}");
+        let elapsed = start.elapsed().as_secs_f64();
+        if let Some(name) = failure {
+            println!("{seed} {elapsed:.2} {name}");
             return ExitCode::SUCCESS;
         }
-        if spent >= seconds as f64 {
+        if elapsed >= seconds as f64 {
             break;
         }
     }

@@ -1,7 +1,9 @@
-//! Breaks the core in every small way, one at a time, and sees whether a test
-//! notices. What `cargo-mutants` does with one build per mistake, this does with
-//! one build for all: the copy in `target/mutants` holds every mistake under a
-//! number, and the environment says which one counts.
+//! Mutation testing of the Raft core: injects small bugs one at a time and reports those that the
+//! tests miss.
+//!
+//! Unlike `cargo-mutants`, which builds once per mutant, this tool compiles all mutants into one
+//! copy of the core in `target/mutants`. The `RAFTWORKS_MUTANT` environment variable selects the
+//! active one.
 
 mod mutate;
 mod project;
@@ -13,29 +15,32 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use mutate::Mutant;
-use runner::Verdict;
+use runner::MutantStatus;
 
 fn main() -> ExitCode {
-    let mut asked: Vec<String> = std::env::args().skip(1).collect();
-    if asked.first().is_some_and(|word| word == "--subtle") {
-        let list = asked.iter().any(|word| word == "--list");
-        asked.retain(|word| !word.starts_with("--"));
-        return finish(root().and_then(|root| subtle::run(root, &asked, list)));
+    let mut filters: Vec<String> = std::env::args().skip(1).collect();
+    if filters
+        .first()
+        .is_some_and(|argument| argument == "--subtle")
+    {
+        let list = filters.iter().any(|argument| argument == "--list");
+        filters.retain(|argument| !argument.starts_with("--"));
+        return exit_code(root().and_then(|root| subtle::run(root, &filters, list)));
     }
-    let named = |file: &&str| {
-        let mut names = asked.iter().filter_map(|name| name.split(':').next());
-        asked.is_empty() || names.any(|name| name == *file)
+    let is_named = |file: &&str| {
+        let mut names = filters.iter().filter_map(|name| name.split(':').next());
+        filters.is_empty() || names.any(|name| name == *file)
     };
-    let files: Vec<&str> = project::FILES.into_iter().filter(named).collect();
+    let files: Vec<&str> = project::FILES.into_iter().filter(is_named).collect();
     if files.is_empty() {
         eprintln!("usage: mutants [FILE | FILE:LINE]…");
         eprintln!("files: {}", project::FILES.join(" "));
         return ExitCode::from(2);
     }
-    finish(run(&files, &asked))
+    exit_code(run(&files, &filters))
 }
 
-fn finish(outcome: Result<(), String>) -> ExitCode {
+fn exit_code(outcome: Result<(), String>) -> ExitCode {
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
@@ -47,43 +52,46 @@ fn finish(outcome: Result<(), String>) -> ExitCode {
 
 fn root() -> Result<&'static Path, String> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3);
-    root.ok_or_else(|| "no root".to_owned())
+    root.ok_or_else(|| "cannot find the repository root".to_owned())
 }
 
-/// Whether the mistake is in what was asked for: a file, or a line of it.
-fn is_asked(mutant: &Mutant, asked: &[String]) -> bool {
+/// Returns whether the mutant matches a `FILE` or `FILE:LINE` filter, or there are no filters.
+fn is_selected(mutant: &Mutant, filters: &[String]) -> bool {
     let file = Path::new(&mutant.file).file_stem().unwrap_or_default();
     let file = file.to_string_lossy();
     let line = format!("{file}:{}", mutant.line);
-    asked.is_empty() || asked.iter().any(|name| *name == file || *name == line)
+    filters.is_empty() || filters.iter().any(|name| *name == file || *name == line)
 }
 
-fn run(files: &[&str], asked: &[String]) -> Result<(), String> {
+fn run(files: &[&str], filters: &[String]) -> Result<(), String> {
     let project = project::prepare(root()?, files)?;
-    let tests = runner::Tests::of(&project);
-    tests.pass_unbroken()?;
+    let tests = runner::TestSuite::new(&project);
+    tests.check_baseline()?;
     println!(
-        "{} mistakes, and {} that do not compile",
+        "{} mutants, and {} more that do not compile",
         project.mutants.len(),
         project.unviable
     );
-    let mut counts: BTreeMap<(&str, Verdict), usize> = BTreeMap::new();
-    let judged = project.mutants.iter();
-    for mutant in judged.filter(|mutant| is_asked(mutant, asked)) {
-        let verdict = tests.judge(mutant.number);
-        *counts.entry((&mutant.file, verdict)).or_default() += 1;
-        let word = match verdict {
-            Verdict::Caught => continue,
-            Verdict::Endless => "never ends",
-            Verdict::ByChance => "found by random inputs only",
-            Verdict::Survives => "SURVIVES",
+    let mut counts: BTreeMap<(&str, MutantStatus), usize> = BTreeMap::new();
+    let mutants = project.mutants.iter();
+    for mutant in mutants.filter(|mutant| is_selected(mutant, filters)) {
+        let status = tests.test_mutant(mutant.id);
+        *counts.entry((&mutant.file, status)).or_default() += 1;
+        let label = match status {
+            MutantStatus::Caught => continue,
+            MutantStatus::Timeout => "timeout",
+            MutantStatus::CaughtByRandomTests => "caught by randomized tests only",
+            MutantStatus::Survived => "SURVIVED",
         };
         let (file, line, function) = (&mutant.file, mutant.line, &mutant.function);
-        println!("{word}: {file}:{line} in {function}: {}", mutant.what);
+        println!(
+            "{label}: {file}:{line} in {function}: {}",
+            mutant.description
+        );
     }
     println!();
-    for ((file, verdict), count) in counts {
-        println!("{file:<28} {verdict:?} {count}");
+    for ((file, status), count) in counts {
+        println!("{file:<28} {status:?} {count}");
     }
     Ok(())
 }

@@ -1,5 +1,7 @@
-//! The changes: what is replaced by what. They are those of `cargo-mutants`, but
-//! all of them stand in one program, each under a number, and one of them counts.
+//! Rewrites a source file to contain all of its mutants.
+//!
+//! The mutation operators are those of `cargo-mutants`. Each mutation is guarded by a comparison of
+//! its ID with the active one, so that it can be selected at run time.
 
 use proc_macro2::Span;
 use syn::spanned::Spanned as _;
@@ -9,95 +11,99 @@ use syn::{
     Pat, ReturnType, Type, UnOp, parse_quote,
 };
 
-/// One small mistake.
+/// A single mutation and its location in the source.
 #[derive(Clone, Debug)]
 pub struct Mutant {
-    pub number: usize,
+    pub id: usize,
     pub file: String,
     pub line: usize,
     pub function: String,
-    pub what: String,
+    pub description: String,
 }
 
-/// Puts every mistake into the text of one file. Those whose number is among
-/// `without` do not compile, and are left out.
+/// Inserts all mutants into `text`, numbered from `first_id`, and returns the new source with the
+/// list of mutants. IDs in `unviable` are known not to compile and are skipped.
 pub fn mutate(
     file: &str,
     text: &str,
-    first: usize,
-    without: &[usize],
+    first_id: usize,
+    unviable: &[usize],
 ) -> syn::Result<(String, Vec<Mutant>)> {
     let mut tree = syn::parse_file(text)?;
-    let mut changer = Changer {
+    let mut mutator = Mutator {
         file,
-        next: first,
-        without,
+        next_id: first_id,
+        unviable,
         function: Vec::new(),
         mutants: Vec::new(),
     };
-    changer.visit_file_mut(&mut tree);
-    Ok((prettyplease::unparse(&tree), changer.mutants))
+    mutator.visit_file_mut(&mut tree);
+    Ok((prettyplease::unparse(&tree), mutator.mutants))
 }
 
-struct Changer<'a> {
+struct Mutator<'a> {
     file: &'a str,
-    next: usize,
-    without: &'a [usize],
+    next_id: usize,
+    unviable: &'a [usize],
     function: Vec<String>,
     mutants: Vec<Mutant>,
 }
 
-impl Changer<'_> {
-    /// A number for this mistake, unless it does not compile.
-    fn number(&mut self, at: Span, what: String) -> Option<u32> {
-        let number = self.next;
-        self.next += 1;
-        if self.without.contains(&number) {
+impl Mutator<'_> {
+    /// Assigns the next ID to a mutant and records it. Returns `None` if the mutant is unviable.
+    fn register(&mut self, at: Span, description: String) -> Option<u32> {
+        let id = self.next_id;
+        self.next_id += 1;
+        if self.unviable.contains(&id) {
             return None;
         }
         self.mutants.push(Mutant {
-            number,
+            id,
             file: self.file.to_owned(),
             line: at.start().line,
             function: self.function.join("::"),
-            what,
+            description,
         });
-        Some(number as u32)
+        Some(id as u32)
     }
 
-    fn in_function(&mut self, name: String, output: &ReturnType, block: &mut Block) {
+    fn mutate_function(&mut self, name: String, output: &ReturnType, block: &mut Block) {
         self.function.push(name);
         visit_mut::visit_block_mut(self, block);
-        for value in values(output) {
-            let shown = shown(&value);
-            let number = self.number(block.span(), format!("the whole function is `{shown}`"));
-            if let Some(number) = number {
+        for value in replacement_values(output) {
+            let rendered = render(&value);
+            let id = self.register(
+                block.span(),
+                format!("replace the function body with `{rendered}`"),
+            );
+            if let Some(id) = id {
                 block.stmts.insert(
                     0,
-                    parse_quote! { if crate::mutant::active() == #number { return #value; } },
+                    parse_quote! { if crate::mutant::active() == #id { return #value; } },
                 );
             }
         }
         self.function.pop();
     }
 
-    /// No operand is written twice, or the text would double with every nesting.
-    fn binary(&mut self, binary: &ExprBinary) -> Option<Expr> {
-        if holds_let(&binary.left) || holds_let(&binary.right) {
+    /// Mutates a binary operator. Logical and comparison operators do not repeat their operands,
+    /// because the source would double in size with each level of nesting.
+    fn mutate_binary(&mut self, binary: &ExprBinary) -> Option<Expr> {
+        if contains_let(&binary.left) || contains_let(&binary.right) {
             return None;
         }
-        let (left, right, was) = (&binary.left, &binary.right, &binary.op);
-        let mut others: Vec<(u32, BinOp)> = Vec::new();
-        for op in instead(was) {
-            let what = format!("`{}` is `{}`", shown(was), shown(&op));
-            if let Some(number) = self.number(was.span(), what) {
-                others.push((number, op));
+        let (left, right, original) = (&binary.left, &binary.right, &binary.op);
+        let mut replacements: Vec<(u32, BinOp)> = Vec::new();
+        for op in replacement_ops(original) {
+            let description = format!("replace `{}` with `{}`", render(original), render(&op));
+            if let Some(id) = self.register(original.span(), description) {
+                replacements.push((id, op));
             }
         }
-        let first = others.first()?.0;
-        let (numbers, ops): (Vec<u32>, Vec<BinOp>) = others.into_iter().unzip();
-        Some(match was {
-            // `left` decides in both cases, and only which way differs.
+        let first = replacements.first()?.0;
+        let (ids, ops): (Vec<u32>, Vec<BinOp>) = replacements.into_iter().unzip();
+        Some(match original {
+            // `&&` and `||` differ only in the value of `left` that short-circuits.
             BinOp::And(_) => parse_quote! {
                 ({ let left = #left; if left != (crate::mutant::active() == #first) { #right } else { left } })
             },
@@ -107,7 +113,7 @@ impl Changer<'_> {
             BinOp::BitOrAssign(_) | BinOp::BitAndAssign(_) => parse_quote! {
                 {
                     let right = #right;
-                    match crate::mutant::active() { #(#numbers => #left #ops right,)* _ => #left #was right }
+                    match crate::mutant::active() { #(#ids => #left #ops right,)* _ => #left #original right }
                 }
             },
             BinOp::Eq(_)
@@ -119,41 +125,41 @@ impl Changer<'_> {
                 parse_quote! {
                     (match (&(#left), &(#right)) {
                         (left, right) => match crate::mutant::active() {
-                            #(#numbers => left #ops right,)*
-                            _ => left #was right,
+                            #(#ids => left #ops right,)*
+                            _ => left #original right,
                         },
                     })
                 }
             }
             _ => parse_quote! {
-                (match crate::mutant::active() { #(#numbers => (#left) #ops (#right),)* _ => (#left) #was (#right) })
+                (match crate::mutant::active() { #(#ids => (#left) #ops (#right),)* _ => (#left) #original (#right) })
             },
         })
     }
 
-    fn arms(&mut self, whole: &mut ExprMatch) {
+    fn mutate_arms(&mut self, match_expr: &mut ExprMatch) {
         let catches_all = |arm: &Arm| matches!(arm.pat, Pat::Wild(_)) && arm.guard.is_none();
-        let has_rest = whole.arms.iter().any(catches_all);
-        for arm in &mut whole.arms {
+        let has_wildcard = match_expr.arms.iter().any(catches_all);
+        for arm in &mut match_expr.arms {
             if let Some((_, guard)) = &mut arm.guard {
                 let mut arms: Vec<Arm> = Vec::new();
                 for value in [true, false] {
-                    let what = format!("the guard `{}` is {value}", shown(guard));
-                    if let Some(number) = self.number(guard.span(), what) {
-                        arms.push(parse_quote! { #number => #value, });
+                    let description = format!("replace the guard `{}` with {value}", render(guard));
+                    if let Some(id) = self.register(guard.span(), description) {
+                        arms.push(parse_quote! { #id => #value, });
                     }
                 }
                 let switched = switch(arms, guard);
                 **guard = switched;
             }
-            if !has_rest || catches_all(arm) {
+            if !has_wildcard || catches_all(arm) {
                 continue;
             }
-            let what = format!("the case `{}` is missing", shown(&arm.pat));
-            let Some(number) = self.number(arm.pat.span(), what) else {
+            let description = format!("delete the match arm `{}`", render(&arm.pat));
+            let Some(id) = self.register(arm.pat.span(), description) else {
                 continue;
             };
-            let present: Expr = parse_quote! { crate::mutant::active() != #number };
+            let present: Expr = parse_quote! { crate::mutant::active() != #id };
             match &mut arm.guard {
                 Some((_, guard)) => {
                     let both: Expr = parse_quote! { #present && #guard };
@@ -165,28 +171,28 @@ impl Changer<'_> {
     }
 }
 
-impl VisitMut for Changer<'_> {
+impl VisitMut for Mutator<'_> {
     fn visit_item_mut(&mut self, item: &mut Item) {
-        // Constants are made before the program runs.
+        // Constants are evaluated at compile time, so they cannot depend on the active mutant.
         if !matches!(item, Item::Const(_) | Item::Static(_)) {
             visit_mut::visit_item_mut(self, item);
         }
     }
 
     fn visit_item_mod_mut(&mut self, module: &mut ItemMod) {
-        let test = |attribute: &syn::Attribute| shown(&attribute.meta).contains("test");
+        let test = |attribute: &syn::Attribute| render(&attribute.meta).contains("test");
         if !module.attrs.iter().any(test) {
             visit_mut::visit_item_mod_mut(self, module);
         }
     }
 
     fn visit_item_impl_mut(&mut self, block: &mut ItemImpl) {
-        // How something is displayed is not the algorithm.
-        let of = block.trait_.as_ref().map(|(_, path, _)| shown(path));
-        if of.is_some_and(|name| name.ends_with("Display")) {
+        // Formatting is not part of the algorithm.
+        let trait_name = block.trait_.as_ref().map(|(_, path, _)| render(path));
+        if trait_name.is_some_and(|name| name.ends_with("Display")) {
             return;
         }
-        let name = shown(&block.self_ty);
+        let name = render(&block.self_ty);
         let name = name.split('<').next().unwrap_or_default().trim().to_owned();
         self.function.push(name);
         visit_mut::visit_item_impl_mut(self, block);
@@ -196,59 +202,59 @@ impl VisitMut for Changer<'_> {
     fn visit_impl_item_fn_mut(&mut self, function: &mut ImplItemFn) {
         if function.sig.constness.is_none() {
             let name = function.sig.ident.to_string();
-            self.in_function(name, &function.sig.output, &mut function.block);
+            self.mutate_function(name, &function.sig.output, &mut function.block);
         }
     }
 
     fn visit_item_fn_mut(&mut self, function: &mut ItemFn) {
         if function.sig.constness.is_none() {
             let name = function.sig.ident.to_string();
-            self.in_function(name, &function.sig.output, &mut function.block);
+            self.mutate_function(name, &function.sig.output, &mut function.block);
         }
     }
 
     fn visit_expr_mut(&mut self, expression: &mut Expr) {
         visit_mut::visit_expr_mut(self, expression);
-        let changed = match expression {
-            Expr::Binary(binary) if !instead(&binary.op).is_empty() => self.binary(binary),
+        let mutated = match expression {
+            Expr::Binary(binary) if !replacement_ops(&binary.op).is_empty() => {
+                self.mutate_binary(binary)
+            }
             Expr::Unary(unary) if matches!(unary.op, UnOp::Not(_)) => {
                 let inner = &unary.expr;
-                let number = self.number(unary.op.span(), "`!` is missing".to_owned());
-                number.map(
-                    |number| parse_quote! { ((#inner) != (crate::mutant::active() != #number)) },
-                )
+                let id = self.register(unary.op.span(), "delete `!`".to_owned());
+                id.map(|id| parse_quote! { ((#inner) != (crate::mutant::active() != #id)) })
             }
-            Expr::Match(whole) => {
-                self.arms(whole);
+            Expr::Match(match_expr) => {
+                self.mutate_arms(match_expr);
                 None
             }
             _ => None,
         };
-        if let Some(changed) = changed {
-            *expression = changed;
+        if let Some(mutated) = mutated {
+            *expression = mutated;
         }
     }
 }
 
-fn switch(arms: Vec<Arm>, whole: &Expr) -> Expr {
+fn switch(arms: Vec<Arm>, original: &Expr) -> Expr {
     if arms.is_empty() {
-        return whole.clone();
+        return original.clone();
     }
-    parse_quote! { (match crate::mutant::active() { #(#arms)* _ => #whole }) }
+    parse_quote! { (match crate::mutant::active() { #(#arms)* _ => #original }) }
 }
 
-/// A condition with a pattern in it is no value.
-fn holds_let(expression: &Expr) -> bool {
+/// Returns whether the expression contains a `let` condition, which cannot be used as a value.
+fn contains_let(expression: &Expr) -> bool {
     match expression {
         Expr::Let(_) => true,
-        Expr::Binary(binary) => holds_let(&binary.left) || holds_let(&binary.right),
-        Expr::Paren(inner) => holds_let(&inner.expr),
+        Expr::Binary(binary) => contains_let(&binary.left) || contains_let(&binary.right),
+        Expr::Paren(inner) => contains_let(&inner.expr),
         _ => false,
     }
 }
 
-/// What else could have been written.
-fn instead(op: &BinOp) -> Vec<BinOp> {
+/// Returns the operators to substitute for `op`.
+fn replacement_ops(op: &BinOp) -> Vec<BinOp> {
     match op {
         BinOp::And(_) => vec![parse_quote! { || }],
         BinOp::Or(_) => vec![parse_quote! { && }],
@@ -268,8 +274,8 @@ fn instead(op: &BinOp) -> Vec<BinOp> {
     }
 }
 
-/// What a function could return without doing anything.
-fn values(output: &ReturnType) -> Vec<Expr> {
+/// Returns the constants to substitute for the body of a function with this return type.
+fn replacement_values(output: &ReturnType) -> Vec<Expr> {
     let ReturnType::Type(_, output) = output else {
         return vec![parse_quote! { () }];
     };
@@ -278,7 +284,7 @@ fn values(output: &ReturnType) -> Vec<Expr> {
             let Some(last) = path.path.segments.last() else {
                 return Vec::new();
             };
-            let inner = shown(&last.arguments).replace(' ', "");
+            let inner = render(&last.arguments).replace(' ', "");
             match last.ident.to_string().as_str() {
                 "bool" => vec![parse_quote! { true }, parse_quote! { false }],
                 "u64" | "u32" | "usize" => vec![parse_quote! { 0 }, parse_quote! { 1 }],
@@ -296,7 +302,7 @@ fn values(output: &ReturnType) -> Vec<Expr> {
     }
 }
 
-fn shown(tokens: &impl quote::ToTokens) -> String {
+fn render(tokens: &impl quote::ToTokens) -> String {
     let text = tokens.to_token_stream().to_string();
     let mut words: Vec<&str> = text.split_whitespace().collect();
     words.truncate(12);

@@ -1,4 +1,4 @@
-//! A copy of the core with every mistake in it, and its tests as programs.
+//! Builds the test binaries of a copy of the core that contains all mutants.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -11,7 +11,7 @@ use crate::mutate::{self, Mutant};
 
 pub type Outcome<T = ()> = Result<T, String>;
 
-/// Which of the core's files are broken, the most important first.
+/// Modules of the core to mutate, the most important first.
 pub const FILES: [&str; 12] = [
     "election",
     "round",
@@ -27,12 +27,12 @@ pub const FILES: [&str; 12] = [
     "log",
 ];
 
-/// The number of the mistake that counts comes from the environment.
+/// Source appended to the core's `lib.rs` to read the active mutant's ID from the environment.
 const SWITCH: &str = r#"
 extern crate std;
-/// Which mistake counts.
+/// Run-time selection of the active mutant.
 pub mod mutant {
-    /// Its number.
+    /// Returns the ID of the active mutant, or 0 for none.
     #[inline]
     pub fn active() -> u32 {
         static ACTIVE: std::sync::OnceLock<u32> = std::sync::OnceLock::new();
@@ -44,7 +44,8 @@ pub mod mutant {
 }
 "#;
 
-/// The mistakes that compile, the others, and the tests.
+/// A mutated copy of the core with its test binaries. `unviable` counts the mutants that were
+/// dropped because they do not compile.
 pub struct Project {
     pub folder: PathBuf,
     pub mutants: Vec<Mutant>,
@@ -52,55 +53,56 @@ pub struct Project {
     pub tests: Vec<PathBuf>,
 }
 
-/// Copies, breaks and builds.
+/// Copies and mutates the core, and builds its tests. Drops unviable mutants and retries until the
+/// build succeeds.
 pub fn prepare(root: &Path, files: &[&str]) -> Outcome<Project> {
     let folder = root.join("target/mutants");
     copy(root, &folder, &["core"])?;
     copy_folder(&root.join("scenarios"), &folder.join("scenarios"))?;
-    let mut without: BTreeSet<usize> = BTreeSet::new();
+    let mut excluded: BTreeSet<usize> = BTreeSet::new();
     loop {
-        let left_out: Vec<usize> = without.iter().copied().collect();
-        let mutants = write(root, &folder, files, &left_out)?;
+        let excluded_ids: Vec<usize> = excluded.iter().copied().collect();
+        let mutants = write_mutants(root, &folder, files, &excluded_ids)?;
         match build(&folder)? {
             Ok(tests) => {
                 return Ok(Project {
                     folder,
                     mutants,
-                    unviable: without.len(),
+                    unviable: excluded.len(),
                     tests,
                 });
             }
             Err(more) => {
-                let before = without.len();
-                without.extend(more);
-                if without.len() == before {
-                    return Err("the broken copy does not compile".to_owned());
+                let before = excluded.len();
+                excluded.extend(more);
+                if excluded.len() == before {
+                    return Err("the mutated core does not compile".to_owned());
                 }
             }
         }
     }
 }
 
-/// A workspace of these members alone, in whose core one mistake counts at a time.
+/// Copies `members` into a new workspace in `folder`, and adds [`SWITCH`] to the core.
 pub fn copy(root: &Path, folder: &Path, members: &[&str]) -> Outcome {
     for member in members {
         let _ = fs::remove_dir_all(folder.join(member));
         copy_folder(&root.join(member), &folder.join(member))?;
     }
     let manifest = read(&root.join("Cargo.toml"))?;
-    let only = format!("members = {members:?}");
-    let alone = manifest.lines().filter_map(|line| {
+    let members_line = format!("members = {members:?}");
+    let lines = manifest.lines().filter_map(|line| {
         if line.starts_with("members = ") {
-            return Some(only.as_str());
+            return Some(members_line.as_str());
         }
         (!line.starts_with("exclude = ") && !line.starts_with("default-members")).then_some(line)
     });
-    let alone: Vec<&str> = alone.collect();
-    put(&folder.join("Cargo.toml"), &alone.join("\n"))?;
-    put(&folder.join("Cargo.lock"), &read(&root.join("Cargo.lock"))?)?;
+    let lines: Vec<&str> = lines.collect();
+    write(&folder.join("Cargo.toml"), &lines.join("\n"))?;
+    write(&folder.join("Cargo.lock"), &read(&root.join("Cargo.lock"))?)?;
     let library = folder.join("core/src/lib.rs");
     let text = read(&library)?;
-    put(&library, &(text + SWITCH))
+    write(&library, &(text + SWITCH))
 }
 
 pub fn copy_folder(from: &Path, to: &Path) -> Outcome {
@@ -124,25 +126,32 @@ pub fn read(path: &Path) -> Outcome<String> {
     fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))
 }
 
-pub fn put(path: &Path, text: &str) -> Outcome {
+pub fn write(path: &Path, text: &str) -> Outcome {
     fs::write(path, text).map_err(|error| format!("{}: {error}", path.display()))
 }
 
-fn write(root: &Path, folder: &Path, files: &[&str], without: &[usize]) -> Outcome<Vec<Mutant>> {
+fn write_mutants(
+    root: &Path,
+    folder: &Path,
+    files: &[&str],
+    excluded: &[usize],
+) -> Outcome<Vec<Mutant>> {
     let mut mutants = Vec::new();
-    for (file, place) in files.iter().zip(1..) {
+    for (file, ordinal) in files.iter().zip(1..) {
         let name = format!("core/src/{file}.rs");
         let text = read(&root.join(&name))?;
-        // Each file has its own thousand, so that numbers stay as they are.
-        let changed = mutate::mutate(&name, &text, place * 1_000, without);
-        let (text, mut found) = changed.map_err(|error| format!("{name}: {error}"))?;
-        put(&folder.join(&name), &text)?;
+        // Give each file its own range of 1,000 IDs, so that changes to one file do not renumber
+        // others.
+        let mutated = mutate::mutate(&name, &text, ordinal * 1_000, excluded);
+        let (text, mut found) = mutated.map_err(|error| format!("{name}: {error}"))?;
+        write(&folder.join(&name), &text)?;
         mutants.append(&mut found);
     }
     Ok(mutants)
 }
 
-/// The test programs, or the numbers of mistakes that do not compile.
+/// Builds the tests. Returns the paths of the binaries, or the IDs of the mutants that do not
+/// compile.
 fn build(folder: &Path) -> Outcome<Result<Vec<PathBuf>, Vec<usize>>> {
     let output = Command::new("cargo")
         .args(["test", "--package", "raftworks-core", "--no-run", "--tests"])
@@ -155,7 +164,7 @@ fn build(folder: &Path) -> Outcome<Result<Vec<PathBuf>, Vec<usize>>> {
         .output()
         .map_err(|error| format!("cargo: {error}"))?;
     let mut tests = Vec::new();
-    let mut bad = Vec::new();
+    let mut unviable = Vec::new();
     for line in String::from_utf8_lossy(&output.stdout).lines() {
         let Ok(message) = serde_json::from_str::<Value>(line) else {
             continue;
@@ -166,11 +175,11 @@ fn build(folder: &Path) -> Outcome<Result<Vec<PathBuf>, Vec<usize>>> {
         if message["message"]["level"] == "error" {
             for span in message["message"]["spans"].as_array().into_iter().flatten() {
                 if span["is_primary"] == true {
-                    bad.extend(culprit(folder, span)?);
+                    unviable.extend(mutant_at(folder, span)?);
                 }
             }
             if let Some(text) = message["message"]["rendered"].as_str()
-                && bad.is_empty()
+                && unviable.is_empty()
             {
                 eprintln!("{text}");
             }
@@ -179,26 +188,25 @@ fn build(folder: &Path) -> Outcome<Result<Vec<PathBuf>, Vec<usize>>> {
     Ok(if output.status.success() {
         Ok(tests)
     } else {
-        Err(bad)
+        Err(unviable)
     })
 }
 
-/// The mistake in whose text the compiler found fault: the last number at or
-/// before it.
-fn culprit(folder: &Path, span: &Value) -> Outcome<Option<usize>> {
+/// Attributes a compiler error to a mutant by finding the closest ID at or before its line.
+fn mutant_at(folder: &Path, span: &Value) -> Outcome<Option<usize>> {
     let file = span["file_name"].as_str().unwrap_or_default();
     let last = span["line_start"].as_u64().unwrap_or(0) as usize;
     let text = read(&folder.join(file))?;
     let lines: Vec<&str> = text.lines().take(last).collect();
-    let number = |line: &&str| {
+    let id = |line: &&str| {
         let arm = line.split("=>").next().map(str::trim);
         let arm = arm.and_then(|arm| arm.strip_suffix("u32")?.parse().ok());
-        // `active() == 7u32`, or `!=`
+        // Matches `active() == 7u32` and `active() != 7u32`.
         let compared = line
             .split("active() ")
             .nth(1)
             .and_then(|rest| rest.get(3..));
         arm.or_else(|| compared?.split("u32").next()?.parse().ok())
     };
-    Ok(lines.iter().rev().take(8).find_map(number))
+    Ok(lines.iter().rev().take(8).find_map(id))
 }

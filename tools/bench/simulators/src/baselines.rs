@@ -1,5 +1,5 @@
-//! Madsim and turmoil. Nodes are named by their addresses; an answer is told from a
-//! heartbeat by its first byte.
+//! The heartbeat workload in madsim and turmoil. Heartbeats are filled with zeros and responses
+//! with ones.
 
 use std::cell::Cell;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -8,12 +8,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
-use crate::heartbeats::{EVERY, NODES, TAKES};
+use crate::heartbeats::{HEARTBEAT_INTERVAL, LATENCY, NODES};
 
-/// As many bytes as a heartbeat of Raft has.
-const BYTES: usize = 48;
+/// Size of a Raft heartbeat.
+const MESSAGE_BYTES: usize = 48;
 
-/// Messages that arrive within this time.
+/// Runs the workload for the simulated duration and returns the number of messages delivered.
 #[cfg(madsim)]
 pub fn madsim(simulated: Duration) -> u64 {
     use madsim::net::Endpoint;
@@ -22,103 +22,111 @@ pub fn madsim(simulated: Duration) -> u64 {
     const TAG: u64 = 1;
     let address = |node: usize| SocketAddr::from(([10, 0, 0, node as u8 + 1], 1));
     let mut config = madsim::Config::default();
-    config.net.send_latency = TAKES.0..TAKES.1;
+    config.net.send_latency = LATENCY.0..LATENCY.1;
     let runtime = Runtime::with_seed_and_config(1, config);
-    let arrived = Arc::new(AtomicU64::new(0));
+    let received = Arc::new(AtomicU64::new(0));
     for node in 1..NODES {
-        let arrived = Arc::clone(&arrived);
+        let received = Arc::clone(&received);
         let host = runtime.create_node().ip(address(node).ip()).build();
         host.spawn(async move {
-            let socket = Endpoint::bind(address(node)).await.expect("an address");
-            let mut buffer = [0; BYTES];
+            let socket = Endpoint::bind(address(node))
+                .await
+                .expect("the address is free");
+            let mut buffer = [0; MESSAGE_BYTES];
             while let Ok((_, from)) = socket.recv_from(TAG, &mut buffer).await {
-                arrived.fetch_add(1, Relaxed);
-                let _ = socket.send_to(from, TAG, &[1; BYTES]).await;
+                received.fetch_add(1, Relaxed);
+                let _ = socket.send_to(from, TAG, &[1; MESSAGE_BYTES]).await;
             }
         });
     }
     let leader = runtime.create_node().ip(address(0).ip()).build();
-    let answers = Arc::clone(&arrived);
+    let responses = Arc::clone(&received);
     leader.spawn(async move {
-        let socket = Arc::new(Endpoint::bind(address(0)).await.expect("an address"));
-        let ears = Arc::clone(&socket);
+        let socket = Arc::new(
+            Endpoint::bind(address(0))
+                .await
+                .expect("the address is free"),
+        );
+        let receiver = Arc::clone(&socket);
         madsim::task::spawn(async move {
-            let mut buffer = [0; BYTES];
-            while ears.recv_from(TAG, &mut buffer).await.is_ok() {
-                answers.fetch_add(1, Relaxed);
+            let mut buffer = [0; MESSAGE_BYTES];
+            while receiver.recv_from(TAG, &mut buffer).await.is_ok() {
+                responses.fetch_add(1, Relaxed);
             }
         });
-        let mut clock = madsim::time::interval(EVERY);
+        let mut clock = madsim::time::interval(HEARTBEAT_INTERVAL);
         loop {
             clock.tick().await;
             for node in 1..NODES {
-                let _ = socket.send_to(address(node), TAG, &[0; BYTES]).await;
+                let _ = socket
+                    .send_to(address(node), TAG, &[0; MESSAGE_BYTES])
+                    .await;
             }
         }
     });
     runtime.block_on(async move { madsim::time::sleep(simulated).await });
-    arrived.load(Relaxed)
+    received.load(Relaxed)
 }
 
-/// Nothing is simulated without the flag, and `main` says so.
+/// Placeholder for builds without `--cfg madsim`, in which `main` exits with an error.
 #[cfg(not(madsim))]
 pub fn madsim(_: Duration) -> u64 {
     let _ = (Arc::new(AtomicU64::new(0)), Relaxed);
     0
 }
 
-/// Messages that arrive within this time.
+/// Runs the workload for the simulated duration and returns the number of messages delivered.
 pub fn turmoil(simulated: Duration) -> u64 {
     use turmoil::net::UdpSocket;
 
     const PORT: u16 = 1_234;
-    let anywhere = SocketAddr::from((IpAddr::V4(Ipv4Addr::UNSPECIFIED), PORT));
+    let any_address = SocketAddr::from((IpAddr::V4(Ipv4Addr::UNSPECIFIED), PORT));
     let mut simulation = turmoil::Builder::new()
         .simulation_duration(simulated + Duration::from_secs(1))
         .tick_duration(Duration::from_millis(1))
-        .min_message_latency(TAKES.0)
-        .max_message_latency(TAKES.1)
+        .min_message_latency(LATENCY.0)
+        .max_message_latency(LATENCY.1)
         .rng_seed(1)
         .build();
-    let arrived = Rc::new(Cell::new(0_u64));
-    let count = |arrived: &Cell<u64>| arrived.set(arrived.get() + 1);
+    let received = Rc::new(Cell::new(0_u64));
+    let count = |received: &Cell<u64>| received.set(received.get() + 1);
     for node in 1..NODES {
-        let arrived = Rc::clone(&arrived);
+        let received = Rc::clone(&received);
         simulation.host(format!("node-{node}"), move || {
-            let arrived = Rc::clone(&arrived);
+            let received = Rc::clone(&received);
             async move {
-                let socket = UdpSocket::bind(anywhere).await?;
-                let mut buffer = [0; BYTES];
+                let socket = UdpSocket::bind(any_address).await?;
+                let mut buffer = [0; MESSAGE_BYTES];
                 loop {
                     let (_, from) = socket.recv_from(&mut buffer).await?;
-                    count(&arrived);
-                    socket.send_to(&[1; BYTES], from).await?;
+                    count(&received);
+                    socket.send_to(&[1; MESSAGE_BYTES], from).await?;
                 }
             }
         });
     }
-    let answers = Rc::clone(&arrived);
+    let responses = Rc::clone(&received);
     simulation.client("leader", async move {
-        let socket = UdpSocket::bind(anywhere).await?;
-        let mut clock = tokio::time::interval(EVERY);
-        let begin = turmoil::elapsed();
-        let mut buffer = [0; BYTES];
-        while turmoil::elapsed() - begin < simulated {
+        let socket = UdpSocket::bind(any_address).await?;
+        let mut clock = tokio::time::interval(HEARTBEAT_INTERVAL);
+        let start = turmoil::elapsed();
+        let mut buffer = [0; MESSAGE_BYTES];
+        while turmoil::elapsed() - start < simulated {
             tokio::select! {
                 _ = clock.tick() => {
                     for node in 1..NODES {
                         let to = (format!("node-{node}"), PORT);
-                        socket.send_to(&[0; BYTES], to).await?;
+                        socket.send_to(&[0; MESSAGE_BYTES], to).await?;
                     }
                 }
-                heard = socket.recv_from(&mut buffer) => {
-                    heard?;
-                    count(&answers);
+                result = socket.recv_from(&mut buffer) => {
+                    result?;
+                    count(&responses);
                 }
             }
         }
         Ok(())
     });
-    simulation.run().expect("nothing fails");
-    arrived.get()
+    simulation.run().expect("the simulation succeeds");
+    received.get()
 }

@@ -1,5 +1,5 @@
-//! A leader that says so: every 50 ms one node sends to the four others, and
-//! each answers. A message takes 8 to 12 ms.
+//! The heartbeat workload. Every 50 ms, one node sends a message to each of the other four, and
+//! each responds. The one-way latency is 8 to 12 ms.
 
 use std::time::Duration;
 
@@ -7,12 +7,12 @@ use cpu_time::ThreadTime;
 
 use crate::{baselines, raftworks};
 
-/// How many nodes there are.
+/// Cluster size, including the leader.
 pub const NODES: usize = 5;
-/// How often the first one sends.
-pub const EVERY: Duration = Duration::from_millis(50);
-/// How long a message takes.
-pub const TAKES: (Duration, Duration) = (Duration::from_millis(8), Duration::from_millis(12));
+/// Time between the leader's broadcasts.
+pub const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(50);
+/// Minimum and maximum one-way latency.
+pub const LATENCY: (Duration, Duration) = (Duration::from_millis(8), Duration::from_millis(12));
 
 const ROUNDS: usize = 5;
 
@@ -20,13 +20,13 @@ struct Row {
     name: &'static str,
     simulated: Duration,
     messages: u64,
-    /// The median of the CPU times.
-    spent: Duration,
+    /// Median over all rounds except the warm-up.
+    cpu_time: Duration,
 }
 
 impl Row {
     fn messages_per_second(&self) -> f64 {
-        self.messages as f64 / self.spent.as_secs_f64()
+        self.messages as f64 / self.cpu_time.as_secs_f64()
     }
 }
 
@@ -35,19 +35,19 @@ fn measure(
     simulated: Duration,
     run: impl Fn(Duration) -> u64,
 ) -> Result<Row, String> {
-    // So many heartbeats, each with its answer.
-    let expected = simulated.as_micros() / EVERY.as_micros() * 2 * (NODES as u128 - 1);
+    // One request and one response per follower and interval.
+    let expected = simulated.as_micros() / HEARTBEAT_INTERVAL.as_micros() * 2 * (NODES as u128 - 1);
     let mut messages = 0;
     let mut times = Vec::new();
     for round in 0..=ROUNDS {
-        let begin = ThreadTime::now();
+        let start = ThreadTime::now();
         messages = run(simulated);
         if round > 0 {
-            times.push(begin.elapsed());
+            times.push(start.elapsed());
         }
     }
-    let differs = u128::from(messages).abs_diff(expected);
-    if differs * 50 > expected {
+    let deviation = u128::from(messages).abs_diff(expected);
+    if deviation * 50 > expected {
         return Err(format!(
             "{name}: {messages} messages arrived instead of about {expected}"
         ));
@@ -57,13 +57,14 @@ fn measure(
         name,
         simulated,
         messages,
-        spent: times[ROUNDS / 2],
+        cpu_time: times[ROUNDS / 2],
     })
 }
 
-/// Prints the table.
+/// Runs the workload in each simulator and prints the throughput. Fails if a simulator's message
+/// count is more than 2% off the expected one.
 pub fn print() -> Result<(), String> {
-    println!("five nodes, a heartbeat every 50 ms and its answer; one thread, CPU time\n");
+    println!("five nodes, a heartbeat and its response every 50 ms; CPU time of one thread\n");
     println!(
         "{:<44} {:>10} {:>14} {:>14} {:>8}",
         "simulator", "messages", "messages/s", "x real time", "ratio"
@@ -85,10 +86,10 @@ pub fn print() -> Result<(), String> {
             row.name,
             row.messages,
             row.messages_per_second(),
-            row.simulated.as_secs_f64() / row.spent.as_secs_f64(),
+            row.simulated.as_secs_f64() / row.cpu_time.as_secs_f64(),
             rows[0].messages_per_second() / row.messages_per_second()
         );
     }
-    println!("\nratio: how many times as many messages raftworks takes in the same time\n");
+    println!("\nratio: the throughput of raftworks divided by that of the simulator\n");
     Ok(())
 }

@@ -1,8 +1,9 @@
-//! The simulator beside others: the same messages between five nodes, from one
-//! thread, in CPU time; the median of five rounds after one that does not count. The
-//! others run their nodes as asynchronous code of anybody's, which ours does not;
-//! ours runs Raft with its disks, and 24 checks after every event, which the others do
-//! not.
+//! Benchmarks the simulator against madsim and turmoil, and measures its memory use.
+//!
+//! Each simulator exchanges the same messages between five nodes on one thread. Results are the
+//! median CPU time of five rounds after a warm-up. The work is not identical: madsim and turmoil
+//! can run arbitrary async code, whereas Raftworks runs Raft with simulated disks and checks 24
+//! properties after every event.
 
 mod baselines;
 mod heartbeats;
@@ -13,7 +14,7 @@ use std::process::ExitCode;
 
 fn main() -> ExitCode {
     if !cfg!(madsim) {
-        eprintln!("build with RUSTFLAGS='--cfg madsim': `cargo xtask bench --libraries` does");
+        eprintln!("build with RUSTFLAGS='--cfg madsim', or run `cargo xtask bench --libraries`");
         return ExitCode::FAILURE;
     }
     match heartbeats::print() {

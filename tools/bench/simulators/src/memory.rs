@@ -1,5 +1,4 @@
-//! What a run of a busy cluster costs to keep, and how long it takes to go to any
-//! moment of it: 100,000 events and 1,000,000.
+//! Measures the memory use and seek time of recorded runs with 100,000 and 1,000,000 events.
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::sync::Arc;
@@ -8,13 +7,13 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use cpu_time::ThreadTime;
 use raftworks_sim::{Run, Scenario};
 
-/// Counts the bytes that are in use.
-struct Counting;
+/// Global allocator that tracks the number of live heap bytes.
+struct CountingAllocator;
 
 static IN_USE: AtomicU64 = AtomicU64::new(0);
 
-// SAFETY: everything is left to the system's allocator.
-unsafe impl GlobalAlloc for Counting {
+// SAFETY: every call is forwarded unchanged to the system allocator.
+unsafe impl GlobalAlloc for CountingAllocator {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         IN_USE.fetch_add(layout.size() as u64, Relaxed);
         unsafe { System.alloc(layout) }
@@ -27,7 +26,7 @@ unsafe impl GlobalAlloc for Counting {
 }
 
 #[global_allocator]
-static ALLOCATOR: Counting = Counting;
+static ALLOCATOR: CountingAllocator = CountingAllocator;
 
 const SEEKS: u64 = 200;
 
@@ -36,9 +35,9 @@ fn busy() -> Arc<Scenario> {
     Arc::new(scenario.expect("the example is a scenario"))
 }
 
-/// Prints the table.
+/// Records each run, seeks to random positions in it and prints the results.
 pub fn print() {
-    println!("a run of five busy servers, with what is kept to go to any moment of it\n");
+    println!("memory use and seek time of a recorded run of five busy servers\n");
     println!(
         "{:>10} {:>16} {:>18} {:>12} {:>12}",
         "events", "memory", "bytes per event", "seek p50", "seek p99"
@@ -48,15 +47,15 @@ pub fn print() {
         let mut run = Run::new(busy(), 1);
         run.seek(events);
         let bytes = IN_USE.load(Relaxed) - before;
-        let mut place = 12_345_u64;
+        let mut rng_state = 12_345_u64;
         let mut times: Vec<f64> = (0..SEEKS)
             .map(|_| {
-                place = place
+                rng_state = rng_state
                     .wrapping_mul(6_364_136_223_846_793_005)
                     .wrapping_add(1);
-                let begin = ThreadTime::now();
-                run.seek((place >> 33) % events);
-                begin.elapsed().as_secs_f64() * 1e3
+                let start = ThreadTime::now();
+                run.seek((rng_state >> 33) % events);
+                start.elapsed().as_secs_f64() * 1e3
             })
             .collect();
         times.sort_by(f64::total_cmp);

@@ -1,4 +1,4 @@
-//! Raftworks.
+//! Workloads for the Raftworks simulator.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use cpu_time::ThreadTime;
 use raftworks_core::Time;
 use raftworks_sim::{ClientSettings, ClusterSettings, EventKind, Packet, Scenario, Span, World};
 
-use crate::heartbeats::{EVERY, NODES, TAKES};
+use crate::heartbeats::{HEARTBEAT_INTERVAL, LATENCY, NODES};
 
 fn microseconds(duration: Duration) -> u64 {
     duration.as_micros() as u64
@@ -16,11 +16,11 @@ fn microseconds(duration: Duration) -> u64 {
 fn cluster() -> ClusterSettings {
     let mut cluster = ClusterSettings {
         servers: NODES as u64,
-        heartbeat_us: microseconds(EVERY),
+        heartbeat_us: microseconds(HEARTBEAT_INTERVAL),
         clients: Vec::new(),
         ..ClusterSettings::default()
     };
-    cluster.link.latency = Span::between(microseconds(TAKES.0), microseconds(TAKES.1));
+    cluster.link.latency = Span::between(microseconds(LATENCY.0), microseconds(LATENCY.1));
     cluster
 }
 
@@ -32,7 +32,7 @@ fn world(cluster: ClusterSettings, seed: u64) -> World {
     World::new(Arc::new(scenario), seed)
 }
 
-/// How many of Raft's messages arrive in this time when nobody writes.
+/// Simulates a cluster without clients and returns the number of Raft messages delivered.
 pub fn idle(simulated: Duration) -> u64 {
     let mut world = world(cluster(), 1);
     let until = Time(microseconds(simulated));
@@ -47,8 +47,8 @@ pub fn idle(simulated: Duration) -> u64 {
     messages
 }
 
-/// Five clients write without a pause: what a commit costs with a network, disks and
-/// all checks.
+/// Prints the CPU time per commit while five clients write continuously, including the simulated
+/// network, the disks and all property checks.
 pub fn print_commits() {
     const COMMITS: u64 = 20_000;
     let mut times = Vec::new();
@@ -62,22 +62,22 @@ pub fn print_commits() {
             5
         ];
         let mut world = world(busy, round);
-        let begin = ThreadTime::now();
+        let start = ThreadTime::now();
         let committed = |world: &World| {
             let hosts = world.hosts().iter();
             hosts.map(|host| host.server().commit_index().0).max()
         };
         while committed(&world) < Some(COMMITS) {
-            assert!(world.step().is_some(), "it goes on");
+            assert!(world.step().is_some(), "the simulation stalled");
         }
         if round > 0 {
-            times.push(begin.elapsed().as_secs_f64() / COMMITS as f64);
+            times.push(start.elapsed().as_secs_f64() / COMMITS as f64);
         }
     }
     times.sort_by(f64::total_cmp);
-    let each_us = times[times.len() / 2] * 1e6;
+    let per_commit_us = times[times.len() / 2] * 1e6;
+    println!("CPU time per commit with five clients, five servers, network, disks and all checks:");
     println!(
-        "a commit of five clients' writes on five servers, with network, disks and all checks:"
+        "{per_commit_us:.1} \u{b5}s; for the core alone, see `commit, 5 servers` in the library comparison\n"
     );
-    println!("{each_us:.1} \u{b5}s; without them: `commit, 5 servers` of the table of libraries\n");
 }

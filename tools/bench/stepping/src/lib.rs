@@ -1,5 +1,5 @@
-//! The simulator in WebAssembly, built for speed and not for size, with all checks on and
-//! nothing kept for later: what `cargo xtask bench` measures in a browser.
+//! The simulator as a WebAssembly module, whose throughput `cargo xtask bench` measures in a
+//! browser. It is optimized for speed, checks all properties and records no history.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -12,9 +12,9 @@ thread_local! {
     static WORLD: RefCell<Option<World>> = const { RefCell::new(None) };
 }
 
-/// Begins anew, with this seed.
+/// Starts a new simulation with the given seed.
 #[unsafe(no_mangle)]
-pub extern "C" fn begin(seed: u64) {
+pub extern "C" fn reset(seed: u64) {
     let world = Scenario::parse(BUSY).ok().map(|busy| {
         let mut world = World::new(Arc::new(busy), seed);
         world.leave_packets_out();
@@ -23,10 +23,9 @@ pub extern "C" fn begin(seed: u64) {
     WORLD.replace(world);
 }
 
-/// Lets so many events happen. Says how many there were in all, or none when something
-/// was violated.
+/// Simulates up to `events` more events. Returns the total so far, or 0 if a property was violated.
 #[unsafe(no_mangle)]
-pub extern "C" fn go(events: u32) -> u64 {
+pub extern "C" fn advance(events: u32) -> u64 {
     WORLD.with_borrow_mut(|world| {
         let Some(world) = world else { return 0 };
         for _ in 0..events {

@@ -1,250 +1,249 @@
-//! Mistakes that a good engineer could make, and that tests of single answers do not
-//! notice: reads, leases and promises that are wrong only when several things happen at
-//! once. Each is one expression of the core that is another one.
+//! Handwritten mutants: plausible bugs that appear only when several events coincide, mostly in
+//! reads, leases and durability. Each replaces one expression in the core.
 
-/// One mistake.
-pub struct Mistake {
+/// A bug, defined as a textual substitution in the core's source.
+pub struct HandwrittenMutant {
     pub name: &'static str,
-    /// What the core does then.
-    pub what: &'static str,
-    /// The file of `core/src` that it is in, without its ending.
+    /// Faulty behavior that the mutant causes.
+    pub description: &'static str,
+    /// Name of the file in `core/src`, without its extension.
     pub file: &'static str,
-    /// The expression that is right, as it stands in the file, once.
-    pub right: &'static str,
-    /// What stands there instead.
-    pub wrong: &'static str,
-    /// Why it harms no cluster of the simulator, if it does not.
+    /// Source text to replace. It must occur exactly once in the file.
+    pub original: &'static str,
+    /// Source text of the faulty expression.
+    pub replacement: &'static str,
+    /// Reason why the mutant cannot cause a failure in the simulator, if it cannot.
     pub harmless: Option<&'static str>,
 }
 
-/// All of them.
-pub const MISTAKES: [Mistake; 28] = [
-    Mistake {
-        name: "read-joins-a-round",
-        what: "A read waits for a round whose questions left before it came.",
+/// All handwritten mutants. A mutant's ID is its position in this list, starting from 1.
+pub const MUTANTS: [HandwrittenMutant; 28] = [
+    HandwrittenMutant {
+        name: "read-joins-earlier-round",
+        description: "A read joins a confirmation round that started before the read arrived.",
         file: "read",
-        right: "leader.round_in_use || leader.round <= leader.confirmed.0",
-        wrong: "leader.round <= leader.confirmed.0",
+        original: "leader.round_in_use || leader.round <= leader.confirmed.0",
+        replacement: "leader.round <= leader.confirmed.0",
         harmless: None,
     },
-    Mistake {
+    HandwrittenMutant {
         name: "read-confirmed-by-new-members",
-        what: "While the configuration is joint, the new members alone confirm reads.",
+        description: "During joint consensus, only the new configuration confirms reads.",
         file: "round",
-        right: "(!self.config.keeps(Rule::ReadMajority)).then(|| configuration.one_less())",
-        wrong: "configuration.members().filter(|_| configuration.is_joint()).map(|new| crate::Configuration::from(new.clone()))",
+        original: "(!self.config.keeps(Rule::ReadMajority)).then(|| configuration.one_less())",
+        replacement: "configuration.members().filter(|_| configuration.is_joint()).map(|new| crate::Configuration::from(new.clone()))",
         harmless: None,
     },
-    Mistake {
-        name: "reads-named-alike",
-        what: "After a restart, reads have the names of earlier ones.",
+    HandwrittenMutant {
+        name: "read-ids-reused",
+        description: "Read IDs are reused after a restart.",
         file: "read",
-        right: "ReadId(high.saturating_mul(1 << 31))",
-        wrong: "ReadId(0)",
+        original: "ReadId(high.saturating_mul(1 << 31))",
+        replacement: "ReadId(0)",
         harmless: None,
     },
-    Mistake {
+    HandwrittenMutant {
         name: "round-of-an-earlier-term",
-        what: "An answer to a leader of an earlier term confirms a round of its present one.",
+        description: "A response from an earlier term confirms a round in the current term.",
         file: "append",
-        right: "round = Round(0)",
-        wrong: "()",
+        original: "round = Round(0)",
+        replacement: "()",
         harmless: None,
     },
-    Mistake {
-        name: "lease-from-the-answer",
-        what: "A lease begins when a quorum has answered, and not when it was asked.",
+    HandwrittenMutant {
+        name: "lease-starts-at-response",
+        description: "The lease starts when the quorum responds instead of when the request was sent.",
         file: "round",
-        right: "started.or(leader.confirmed.1)",
-        wrong: "Some(self.now)",
+        original: "started.or(leader.confirmed.1)",
+        replacement: "Some(self.now)",
         harmless: None,
     },
-    Mistake {
+    HandwrittenMutant {
         name: "lease-without-drift",
-        what: "A lease is as long as followers keep calm, whatever their clocks do.",
+        description: "The lease duration ignores clock drift.",
         file: "config",
-        right: "scaled.checked_div(drift).unwrap_or(0) as u64",
-        wrong: "self.election_timeout_min_us",
+        original: "scaled.checked_div(drift).unwrap_or(0) as u64",
+        replacement: "self.election_timeout_min_us",
         harmless: None,
     },
-    Mistake {
-        name: "lease-after-handover",
-        what: "A leader whose handover timed out trusts its lease again.",
+    HandwrittenMutant {
+        name: "lease-after-transfer",
+        description: "The leader trusts its lease again after a transfer times out.",
         file: "transfer",
-        right: "leader.lease_lost = true",
-        wrong: "()",
+        original: "leader.lease_lost = true",
+        replacement: "()",
         harmless: None,
     },
-    Mistake {
-        name: "order-of-an-earlier-term",
-        what: "An order to take over is obeyed in a later term.",
+    HandwrittenMutant {
+        name: "stale-timeout-now",
+        description: "A TimeoutNow message from an earlier term is obeyed.",
         file: "server",
-        right: "term == self.hard_state.term || self.counts_late(term, body)",
-        wrong: "term == self.hard_state.term || matches!(body, Body::TimeoutNow)",
+        original: "term == self.hard_state.term || self.counts_late(term, body)",
+        replacement: "term == self.hard_state.term || matches!(body, Body::TimeoutNow)",
         harmless: None,
     },
-    Mistake {
-        name: "campaign-despite-a-promise",
-        what: "Whoever is asked to start an election does so although it promised a leader to be calm.",
+    HandwrittenMutant {
+        name: "campaign-during-lease",
+        description: "A server campaigns on request while it is still bound by a lease.",
         file: "server",
-        right: "self.may_campaign && !self.is_leader() && !promised",
-        wrong: "self.may_campaign && !self.is_leader()",
+        original: "self.may_campaign && !self.is_leader() && !promised",
+        replacement: "self.may_campaign && !self.is_leader()",
         harmless: None,
     },
-    Mistake {
-        name: "promise-forgotten-with-its-leader",
-        what: "A follower that learns of a higher term votes although it promised its leader to be calm.",
+    HandwrittenMutant {
+        name: "higher-term-clears-lease",
+        description: "A follower ignores the lease after it learns of a higher term.",
         file: "election",
-        right: "self.leader().map_or(self.leader_heard, |_| self.started)",
-        wrong: "self.started",
+        original: "self.leader().map_or(self.leader_heard, |_| self.started)",
+        replacement: "self.started",
         harmless: None,
     },
-    Mistake {
-        name: "part-promises-nothing",
-        what: "A follower that gets a part of a snapshot votes as if it had not heard from the leader.",
+    HandwrittenMutant {
+        name: "chunk-is-not-leader-contact",
+        description: "A snapshot chunk does not count as contact with the leader when voting.",
         file: "snapshot",
-        right: "self.heard_from_leader(leader)",
-        wrong: "let (knows, heard) = (self.leader() == Some(leader), self.leader_heard); self.heard_from_leader(leader); if knows { self.leader_heard = heard; }",
+        original: "self.heard_from_leader(leader)",
+        replacement: "let (knows, heard) = (self.leader() == Some(leader), self.leader_heard); self.heard_from_leader(leader); if knows { self.leader_heard = heard; }",
         harmless: None,
     },
-    Mistake {
-        name: "part-does-not-calm",
-        what: "A part of a snapshot does not restart the election timer.",
+    HandwrittenMutant {
+        name: "chunk-does-not-reset-timer",
+        description: "A snapshot chunk does not reset the election timer.",
         file: "snapshot",
-        right: "self.heard_from_leader(leader)",
-        wrong: "let deadline = self.deadline; self.heard_from_leader(leader); self.deadline = deadline;",
+        original: "self.heard_from_leader(leader)",
+        replacement: "let deadline = self.deadline; self.heard_from_leader(leader); self.deadline = deadline;",
         harmless: None,
     },
-    Mistake {
+    HandwrittenMutant {
         name: "late-pre-votes-count",
-        what: "Answers to an earlier question about an election count for the present one.",
+        description: "Responses from an earlier PreVote round count toward the current one.",
         file: "election",
-        right: "matches!(self.role, RoleState::PreCandidate { .. }) && asked",
-        wrong: "matches!(self.role, RoleState::PreCandidate { .. })",
-        harmless: Some("a PreVote only advises; the election that follows counts its own votes"),
+        original: "matches!(self.role, RoleState::PreCandidate { .. }) && asked",
+        replacement: "matches!(self.role, RoleState::PreCandidate { .. })",
+        harmless: Some("PreVote is only advisory, and the real election counts its own votes"),
     },
-    Mistake {
+    HandwrittenMutant {
         name: "own-vote-counts-early",
-        what: "A candidate counts its own vote before that is on its disk.",
+        description: "A candidate counts its own vote before persisting it.",
         file: "election",
-        right: "durable && !heard",
-        wrong: "!heard",
+        original: "durable && !heard",
+        replacement: "!heard",
         harmless: None,
     },
-    Mistake {
-        name: "answers-outlive-their-term",
-        what: "What waits for the disk leaves although a new term began.",
+    HandwrittenMutant {
+        name: "responses-outlive-their-term",
+        description: "Messages that were waiting for the disk are still sent after a new term begins.",
         file: "server",
-        right: "self.outbox.retain(|&(after, _)| after <= durable)",
-        wrong: "()",
+        original: "self.outbox.retain(|&(after, _)| after <= durable)",
+        replacement: "()",
         harmless: Some(
-            "what it says was true when it got to the disk, and servers of a later term ignore it",
+            "the message was accurate when persisted, and servers in a later term ignore it",
         ),
     },
-    Mistake {
-        name: "old-write-vouches",
-        what: "A finished write vouches for the entries that replaced what it wrote.",
+    HandwrittenMutant {
+        name: "old-write-covers-new-entries",
+        description: "A completed write marks the entries that replaced its own as durable.",
         file: "durability",
-        right: "pending.log = pending.log.min(kept)",
-        wrong: "()",
+        original: "pending.log = pending.log.min(kept)",
+        replacement: "()",
         harmless: None,
     },
-    Mistake {
-        name: "removed-entries-stay-stable",
-        what: "What was removed from the log still counts as written.",
+    HandwrittenMutant {
+        name: "truncated-entries-stay-durable",
+        description: "Truncated entries still count as durable.",
         file: "durability",
-        right: "self.stable = self.stable.min(kept)",
-        wrong: "()",
+        original: "self.stable = self.stable.min(kept)",
+        replacement: "()",
         harmless: None,
     },
-    Mistake {
+    HandwrittenMutant {
         name: "issued-is-durable",
-        what: "A follower acknowledges entries whose write has begun.",
+        description: "A follower acknowledges entries as soon as their write starts.",
         file: "append",
-        right: "early || verified <= self.durability.stable()",
-        wrong: "early || self.durability.is_issued(verified)",
+        original: "early || verified <= self.durability.stable()",
+        replacement: "early || self.durability.is_issued(verified)",
         harmless: None,
     },
-    Mistake {
+    HandwrittenMutant {
         name: "snapshot-acknowledged-early",
-        what: "A follower says that it has a snapshot before that is on its disk.",
+        description: "A follower acknowledges a snapshot before persisting it.",
         file: "snapshot",
-        right: "installed && last.index <= self.durability.stable()",
-        wrong: "installed",
+        original: "installed && last.index <= self.durability.stable()",
+        replacement: "installed",
         harmless: None,
     },
-    Mistake {
+    HandwrittenMutant {
         name: "applied-before-written",
-        what: "Entries are applied that are committed, and not on this server's disk.",
+        description: "Committed entries are applied before they are persisted locally.",
         file: "apply",
-        right: "self.commit.min(self.durability.stable())",
-        wrong: "self.commit",
+        original: "self.commit.min(self.durability.stable())",
+        replacement: "self.commit",
         harmless: Some(
-            "a state machine in memory begins with the log again; for others, a transcript of the core notices",
+            "an in-memory state machine is rebuilt from the log; a transcript test catches the bug",
         ),
     },
-    Mistake {
+    HandwrittenMutant {
         name: "restored-before-written",
-        what: "A snapshot becomes the state machine before it is on the disk.",
+        description: "A snapshot is restored before it is persisted.",
         file: "apply",
-        right: "restoring.after <= self.durability.durable()",
-        wrong: "true",
+        original: "restoring.after <= self.durability.durable()",
+        replacement: "true",
         harmless: None,
     },
-    Mistake {
-        name: "snapshot-of-later-members",
-        what: "A snapshot holds the latest configuration, and not that of its last entry.",
+    HandwrittenMutant {
+        name: "snapshot-of-later-configuration",
+        description: "A snapshot stores the latest configuration instead of the one at its last index.",
         file: "snapshot",
-        right: "Arc::clone(self.configurations.at(index))",
-        wrong: "Arc::clone(&self.configurations.latest().1)",
+        original: "Arc::clone(self.configurations.at(index))",
+        replacement: "Arc::clone(&self.configurations.latest().1)",
         harmless: None,
     },
-    Mistake {
+    HandwrittenMutant {
         name: "committed-by-new-members",
-        what: "While the configuration is joint, the new members alone commit.",
+        description: "During joint consensus, only the new configuration is needed to commit.",
         file: "replication",
-        right: "(!self.config.keeps(Rule::CommitMajority)).then(|| configuration.one_less())",
-        wrong: "configuration.members().filter(|_| configuration.is_joint()).map(|new| crate::Configuration::from(new.clone()))",
+        original: "(!self.config.keeps(Rule::CommitMajority)).then(|| configuration.one_less())",
+        replacement: "configuration.members().filter(|_| configuration.is_joint()).map(|new| crate::Configuration::from(new.clone()))",
         harmless: None,
     },
-    Mistake {
+    HandwrittenMutant {
         name: "witness-runs-ahead",
-        what: "A witness gets entries that no server which could lead has on its disk.",
+        description: "A witness receives entries that no full member has persisted.",
         file: "replication",
-        right: "return self.durability.stable()",
-        wrong: "return self.log.last().index",
+        original: "return self.durability.stable()",
+        replacement: "return self.log.last().index",
         harmless: None,
     },
-    Mistake {
-        name: "uncommitted-bytes-add-up",
-        what: "Committed entries go on counting as uncommitted ones.",
+    HandwrittenMutant {
+        name: "uncommitted-bytes-leak",
+        description: "Committed entries still count toward the uncommitted limit.",
         file: "replication",
-        right: "leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes)",
-        wrong: "()",
+        original: "leader.uncommitted_bytes = leader.uncommitted_bytes.saturating_sub(bytes)",
+        replacement: "()",
         harmless: None,
     },
-    Mistake {
-        name: "bytes-in-flight-add-up",
-        what: "Entries that a follower confirmed go on counting as in flight.",
+    HandwrittenMutant {
+        name: "in-flight-bytes-leak",
+        description: "Acknowledged entries still count as in flight.",
         file: "progress",
-        right: "self.bytes_in_flight = self.bytes_in_flight.saturating_sub(bytes)",
-        wrong: "()",
+        original: "self.bytes_in_flight = self.bytes_in_flight.saturating_sub(bytes)",
+        replacement: "()",
         harmless: None,
     },
-    Mistake {
-        name: "dead-follower-keeps-its-turn",
-        what: "A follower that is dead keeps others from getting a snapshot.",
+    HandwrittenMutant {
+        name: "dead-follower-blocks-snapshots",
+        description: "A dead follower blocks snapshot transfers to other followers.",
         file: "replication",
-        right: "Line::of(behind.filter(|f| f.last_heard().after_us(patience) > self.now))",
-        wrong: "Line::of(behind)",
+        original: "Line::of(behind.filter(|f| f.last_heard().after_us(patience) > self.now))",
+        replacement: "Line::of(behind)",
         harmless: None,
     },
-    Mistake {
-        name: "handover-never-ends",
-        what: "A leader waits for ever for a server that was to take over.",
+    HandwrittenMutant {
+        name: "transfer-never-times-out",
+        description: "A leadership transfer never times out.",
         file: "transfer",
-        right: "leader.transfer.take_if(|transfer| transfer.deadline <= now)",
-        wrong: "None::<Transfer>",
+        original: "leader.transfer.take_if(|transfer| transfer.deadline <= now)",
+        replacement: "None::<Transfer>",
         harmless: None,
     },
 ];

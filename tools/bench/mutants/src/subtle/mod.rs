@@ -1,5 +1,6 @@
-//! Which mistakes the swarm finds, and how soon: one program holds them all, and plays
-//! random clusters with one of them at a time.
+//! Measures how quickly the fuzzer detects each handwritten mutant.
+//!
+//! All mutants are compiled into one fuzzer binary and activated one at a time.
 
 mod catalog;
 
@@ -8,15 +9,15 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::project::{self, Outcome};
-use catalog::{MISTAKES, Mistake};
+use catalog::{HandwrittenMutant, MUTANTS};
 
-/// The most seconds of one core that the search for a mistake takes.
-const SECONDS: u64 = 60;
-/// The same where none should be found.
-const SECONDS_IN_VAIN: u64 = 10;
+/// CPU time limit for detecting one mutant.
+const TIME_LIMIT_SECONDS: u64 = 60;
+/// CPU time limit for a mutant that is expected to be harmless.
+const HARMLESS_TIME_LIMIT_SECONDS: u64 = 10;
 
-/// The workspace of the program that plays seeds: small, so that it is built soon.
-const PLAYER: &str = r#"
+/// Manifest of a workspace that contains only the fuzzer, so that it builds quickly.
+const FUZZER_WORKSPACE: &str = r#"
 [workspace]
 members = ["fuzzer"]
 
@@ -24,80 +25,92 @@ members = ["fuzzer"]
 debug = false
 "#;
 
-/// What fails with a mistake, in which seed, and after how many seconds of one core.
-struct Found {
+/// The first failing seed for a mutant, and the CPU time that it took to reach it.
+struct Detection {
     seed: u64,
     seconds: f64,
-    what: String,
+    failure: String,
 }
 
-/// Lists the mistakes with these names, or all; and searches for each.
+/// Fuzzes the named mutants, or all of them if `names` is empty. With `list`, only prints them.
+///
+/// Fails if a harmful mutant goes undetected or a harmless one causes a failure.
 pub fn run(root: &Path, names: &[String], list: bool) -> Outcome {
     if let Some(name) = names
         .iter()
-        .find(|name| MISTAKES.iter().all(|m| m.name != **name))
+        .find(|name| MUTANTS.iter().all(|m| m.name != **name))
     {
-        return Err(format!("there is no mistake {name}: --list names them"));
+        return Err(format!(
+            "unknown mutant {name}; use --list to see all names"
+        ));
     }
-    let files = with_mistakes(root)?;
-    let asked = |mistake: &Mistake| names.is_empty() || names.iter().any(|n| n == mistake.name);
-    let mistakes = (1..).zip(&MISTAKES).filter(|(_, mistake)| asked(mistake));
+    let files = mutated_sources(root)?;
+    let is_selected =
+        |mutant: &HandwrittenMutant| names.is_empty() || names.iter().any(|n| n == mutant.name);
+    let mutants = (1..)
+        .zip(&MUTANTS)
+        .filter(|(_, mutant)| is_selected(mutant));
     if list {
-        mistakes.for_each(|(_, mistake)| println!("{:<35} {}", mistake.name, mistake.what));
+        mutants.for_each(|(_, mutant)| println!("{:<35} {}", mutant.name, mutant.description));
         return Ok(());
     }
     let program = build(root, &files)?;
-    let mut missed = Vec::new();
-    for (number, mistake) in mistakes {
-        let found = search(&program, number, mistake)?;
-        let outcome = match (&found, mistake.harmless) {
-            (Some(Found { seed, what, .. }), _) => format!("{what}, seed {seed}"),
-            (None, Some(why)) => format!("no harm: {why}"),
+    let mut unexpected = Vec::new();
+    for (id, mutant) in mutants {
+        let found = search(&program, id, mutant)?;
+        let outcome = match (&found, mutant.harmless) {
+            (Some(Detection { seed, failure, .. }), _) => format!("{failure}, seed {seed}"),
+            (None, Some(reason)) => format!("harmless: {reason}"),
             (None, None) => "NOT FOUND".to_owned(),
         };
         let seconds = found
             .as_ref()
             .map(|found| format!("{:.1} s", found.seconds));
         let seconds = seconds.unwrap_or_default();
-        println!("{:<35} {seconds:>6}  {outcome}", mistake.name);
-        if found.is_some() == mistake.harmless.is_some() {
-            missed.push(mistake.name);
+        println!("{:<35} {seconds:>6}  {outcome}", mutant.name);
+        if found.is_some() == mutant.harmless.is_some() {
+            unexpected.push(mutant.name);
         }
     }
-    if missed.is_empty() {
+    if unexpected.is_empty() {
         Ok(())
     } else {
-        Err(format!("not as expected: {}", missed.join(", ")))
+        Err(format!("unexpected results: {}", unexpected.join(", ")))
     }
 }
 
-/// The text of each file that has mistakes, with all of them in it, each under its number.
-fn with_mistakes(root: &Path) -> Outcome<BTreeMap<&'static str, String>> {
+/// Returns the mutated source of each affected file. Mutants that replace the same expression share
+/// one `match`.
+fn mutated_sources(root: &Path) -> Outcome<BTreeMap<&'static str, String>> {
     let mut files = BTreeMap::new();
-    for first in &MISTAKES {
-        let (file, right) = (first.file, first.right);
-        let same = |(_, other): &(u32, &Mistake)| (other.file, other.right) == (file, right);
-        let here: Vec<(u32, &Mistake)> = (1..).zip(&MISTAKES).filter(same).collect();
-        if !std::ptr::eq(here[0].1, first) {
+    for first in &MUTANTS {
+        let (file, original) = (first.file, first.original);
+        let same = |(_, other): &(u32, &HandwrittenMutant)| {
+            (other.file, other.original) == (file, original)
+        };
+        let alternatives: Vec<(u32, &HandwrittenMutant)> =
+            (1..).zip(&MUTANTS).filter(same).collect();
+        if !std::ptr::eq(alternatives[0].1, first) {
             continue;
         }
         if !files.contains_key(file) {
             files.insert(file, project::read(&source(root, file))?);
         }
         let text = files.entry(file).or_default();
-        let places = text.matches(right).count();
-        if places != 1 {
+        let occurrences = text.matches(original).count();
+        if occurrences != 1 {
             return Err(format!(
-                "the mistake {} has lost its place: core/src/{file}.rs has {places} times `{right}`",
+                "cannot apply mutant {}: `{original}` occurs {occurrences} times in core/src/{file}.rs",
                 first.name
             ));
         }
-        let arms = here
+        let arms = alternatives
             .iter()
-            .map(|(number, mistake)| format!("{number} => {{ {} }}", mistake.wrong));
+            .map(|(id, mutant)| format!("{id} => {{ {} }}", mutant.replacement));
         let arms: String = arms.collect();
-        let switch = format!("{{ match crate::mutant::active() {{ {arms} _ => {{ {right} }} }} }}");
-        *text = text.replacen(right, &switch, 1);
+        let switch =
+            format!("{{ match crate::mutant::active() {{ {arms} _ => {{ {original} }} }} }}");
+        *text = text.replacen(original, &switch, 1);
     }
     Ok(files)
 }
@@ -110,13 +123,13 @@ fn build(root: &Path, files: &BTreeMap<&str, String>) -> Outcome<PathBuf> {
     let folder = root.join("target/mutants/subtle");
     project::copy(root, &folder, &["core", "sim"])?;
     for (file, text) in files {
-        project::put(&source(&folder, file), text)?;
+        project::write(&source(&folder, file), text)?;
     }
-    let player = folder.join("tools/bench");
-    project::copy_folder(&root.join("tools/bench/fuzzer"), &player.join("fuzzer"))?;
-    project::put(&player.join("Cargo.toml"), PLAYER)?;
-    project::put(
-        &player.join("Cargo.lock"),
+    let workspace = folder.join("tools/bench");
+    project::copy_folder(&root.join("tools/bench/fuzzer"), &workspace.join("fuzzer"))?;
+    project::write(&workspace.join("Cargo.toml"), FUZZER_WORKSPACE)?;
+    project::write(
+        &workspace.join("Cargo.lock"),
         &project::read(&root.join("tools/bench/Cargo.lock"))?,
     )?;
     let target = folder.join("target");
@@ -124,50 +137,57 @@ fn build(root: &Path, files: &BTreeMap<&str, String>) -> Outcome<PathBuf> {
         .args(["build", "--release", "--quiet", "--package", "fuzzer"])
         .env("RUSTFLAGS", "-A warnings")
         .env("CARGO_TARGET_DIR", &target)
-        .current_dir(&player)
+        .current_dir(&workspace)
         .status();
     match status {
         Ok(status) if status.success() => Ok(target.join("release/fuzzer")),
-        Ok(_) => Err("the core does not compile with these mistakes".to_owned()),
+        Ok(_) => Err("the core does not compile with these mutants".to_owned()),
         Err(error) => Err(format!("cargo: {error}")),
     }
 }
 
-/// Plays seeds until something fails that does not without the mistake.
-fn search(program: &Path, number: u32, mistake: &Mistake) -> Outcome<Option<Found>> {
-    let most = mistake.harmless.map_or(SECONDS, |_| SECONDS_IN_VAIN);
-    let text = play(program, number, 0, most)?;
+/// Fuzzes a mutant until a seed fails or time runs out. Returns an error if that seed also fails
+/// without the mutant.
+fn search(program: &Path, id: u32, mutant: &HandwrittenMutant) -> Outcome<Option<Detection>> {
+    let limit = mutant
+        .harmless
+        .map_or(TIME_LIMIT_SECONDS, |_| HARMLESS_TIME_LIMIT_SECONDS);
+    let text = fuzz(program, id, 0, limit)?;
     let mut words = text.trim().splitn(3, ' ');
     let mut next = || words.next().unwrap_or_default();
-    let (Ok(seed), Ok(seconds), what) = (next().parse(), next().parse(), next().to_owned()) else {
+    let (Ok(seed), Ok(seconds), failure) = (next().parse(), next().parse(), next().to_owned())
+    else {
         return Ok(None);
     };
-    let without = play(program, 0, seed, 0)?;
-    if without.is_empty() {
-        Ok(Some(Found {
+    let control = fuzz(program, 0, seed, 0)?;
+    if control.is_empty() {
+        Ok(Some(Detection {
             seed,
             seconds,
-            what,
+            failure,
         }))
     } else {
-        Err(format!("without any mistake: seed {}", without.trim()))
+        Err(format!(
+            "the unmutated core fails too: seed {}",
+            control.trim()
+        ))
     }
 }
 
-/// What the program found, if anything: the seed, how long it took, and what fails.
-fn play(program: &Path, number: u32, first: u64, seconds: u64) -> Outcome<String> {
-    // A mistake may make it go on for ever, or take all memory.
-    let most = seconds + 30;
-    let limited = format!("ulimit -t {most}; ulimit -v 4000000; exec \"$0\" {first} {seconds}");
+/// Runs the fuzzer and returns its output: `SEED SECONDS FAILURE`, or nothing if all seeds passed.
+fn fuzz(program: &Path, id: u32, first: u64, seconds: u64) -> Outcome<String> {
+    // A mutant may loop forever or allocate without bound.
+    let limit = seconds + 30;
+    let limited = format!("ulimit -t {limit}; ulimit -v 4000000; exec \"$0\" {first} {seconds}");
     let output = Command::new("sh")
         .args(["-c", &limited])
         .arg(program)
-        .env("RAFTWORKS_MUTANT", number.to_string())
+        .env("RAFTWORKS_MUTANT", id.to_string())
         .output()
         .map_err(|error| format!("sh: {error}"))?;
     if output.status.success() {
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     } else {
-        Ok(format!("{first} {most} it never ends"))
+        Ok(format!("{first} {limit} timeout"))
     }
 }
