@@ -128,7 +128,7 @@ impl<'a> Browser<'a> {
                     return Ok(value);
                 }
                 _ if start.elapsed() < PATIENCE => {}
-                Ok(_) => return Err(Failure::Late(format!("waited for {what}"))),
+                Ok(_) => return Err(Failure::Late(format!("timed out waiting for {what}"))),
                 Err(error) => return Err(error.while_at(format!("waiting for {what}"))),
             }
         }
@@ -136,7 +136,7 @@ impl<'a> Browser<'a> {
 
     /// Waits until the page is there.
     pub(crate) fn wait_ready(&self) -> Step {
-        self.wait("the page", "return !!document.querySelector('.refused') || typeof raftworks === 'object' && !!document.querySelector('.cluster [data-key^=server], .purse')").map(drop)
+        self.wait("the playground to load", "return !!document.querySelector('.refused') || typeof raftworks === 'object' && !!document.querySelector('.cluster [data-key^=server], .purse')").map(drop)
     }
 
     /// Waits until what was asked for is drawn. After a panic there are no frames to
@@ -154,7 +154,7 @@ impl<'a> Browser<'a> {
         let element = value.as_object().and_then(|object| object.values().next());
         let id = element.and_then(Value::as_str);
         id.map(str::to_owned)
-            .ok_or_else(|| format!("no {selector}").into())
+            .ok_or_else(|| format!("no element matches {selector}").into())
     }
 
     /// Chooses a file, in a field for files.
@@ -169,7 +169,7 @@ impl<'a> Browser<'a> {
     pub(crate) fn click(&self, selector: &str) -> Step {
         let place = self.middle(selector)?;
         self.drag(&[place])
-            .map_err(|error| error.while_at(format!("pressing {selector}")))
+            .map_err(|error| error.while_at(format!("clicking {selector}")))
     }
 
     /// The middle of what is in sight of an element, when it stands still.
@@ -247,7 +247,7 @@ impl<'a> Browser<'a> {
         let text = self.run(&script)?;
         text.as_str()
             .map(str::to_owned)
-            .ok_or_else(|| format!("no {selector}").into())
+            .ok_or_else(|| format!("no element matches {selector}").into())
     }
 
     /// Goes into a frame, or out of all.
@@ -329,7 +329,9 @@ fn moved_to((x, y): (f64, f64), duration: u32) -> Value {
 /// Bytes that came as text.
 fn decoded(value: &Value) -> Step<Vec<u8>> {
     use base64::Engine as _;
-    let text = value.as_str().ok_or("no picture")?;
+    let text = value
+        .as_str()
+        .ok_or("expected a base64 string from the driver")?;
     let bytes = base64::engine::general_purpose::STANDARD.decode(text);
     bytes.map_err(|error| error.to_string().into())
 }
@@ -363,7 +365,7 @@ pub(crate) fn equal<T: PartialEq + Debug>(what: &str, found: T, expected: T) -> 
     if found == expected {
         return Ok(());
     }
-    Err(format!("{what} is {found:?}, expected {expected:?}").into())
+    Err(format!("{what}: expected {expected:?}, found {found:?}").into())
 }
 
 /// Fails unless it is so.
@@ -371,6 +373,6 @@ pub(crate) fn check(what: &str, so: bool) -> Step {
     if so {
         Ok(())
     } else {
-        Err(format!("not so: {what}").into())
+        Err(format!("check failed: {what}").into())
     }
 }

@@ -13,11 +13,11 @@ const PATIENCE: Duration = Duration::from_secs(30);
 /// A browser that we test in.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub(crate) enum Kind {
-    /// Chromium, by chromedriver.
+    /// Chromium, via chromedriver
     Chromium,
-    /// Firefox, by geckodriver.
+    /// Firefox, via geckodriver
     Firefox,
-    /// WebKit for GTK in its smallest browser, on a screen that nobody sees.
+    /// The GTK port of WebKit, on a virtual display
     Webkit,
 }
 
@@ -92,7 +92,9 @@ impl Driver {
         let start = Instant::now();
         while TcpStream::connect(("127.0.0.1", port)).is_err() {
             if start.elapsed() > PATIENCE {
-                return Err("WebKitWebDriver does not listen".to_owned());
+                return Err(
+                    "timed out waiting for WebKitWebDriver to accept connections".to_owned(),
+                );
             }
             std::thread::yield_now();
         }
@@ -115,14 +117,17 @@ impl Driver {
         find: impl Fn(&str) -> Option<T>,
     ) -> Result<T, String> {
         let process = self.spawn(command.stdout(Stdio::piped()))?;
-        let output = process.stdout.take().ok_or("the driver has no output")?;
+        let output = process
+            .stdout
+            .take()
+            .ok_or("cannot capture the driver's stdout")?;
         let mut lines = BufReader::new(output).lines().map_while(Result::ok);
         let found = lines.find_map(|line| find(&line));
         // Its further words are read, so that it never waits for a reader.
         std::thread::spawn(move || lines.for_each(drop));
         found.ok_or_else(|| {
             let program = command.get_program().to_string_lossy();
-            format!("{program} did not start as it should")
+            format!("{program} failed to start")
         })
     }
 

@@ -72,7 +72,7 @@ impl Display for Failure {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Failure::Page(message) | Failure::Late(message) => out.write_str(message),
-            Failure::Driver(message) => write!(out, "the driver: {message}"),
+            Failure::Driver(message) => write!(out, "WebDriver error: {message}"),
         }
     }
 }

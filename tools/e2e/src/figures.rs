@@ -124,7 +124,7 @@ fn seeks(browser: &Browser<'_>, scenario: &str, events: u64, target_ms: f64) -> 
     browser.run(&format!("raftworks.pause(); raftworks.open('{scenario}')"))?;
     let simulate = "raftworks.seek(Math.min(EVENTS, raftworks.state().event + 100000)); return raftworks.state().event === EVENTS";
     browser.wait(
-        "all events",
+        "all events to be simulated",
         &simulate.replace("EVENTS", &events.to_string()),
     )?;
     browser.settle()?;

@@ -23,10 +23,10 @@ use clap::{Parser, Subcommand};
 
 use driver::Kind;
 
-/// Drives the built page in a real browser.
+/// Drive the built playground in a real browser
 #[derive(Parser)]
 struct Arguments {
-    /// The folder with the built page.
+    /// Directory that contains the built playground
     #[arg(long, default_value = "dist", global = true)]
     dist: PathBuf,
     #[command(subcommand)]
@@ -35,39 +35,39 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Do what a newcomer does, and fail on any error on the console.
+    /// Run the end-to-end tests, failing on any console error
     Test {
-        /// In which browser.
+        /// Browser to run the tests in
         #[arg(long, value_enum, default_value_t = Kind::Chromium)]
         browser: Kind,
-        /// Only tests whose name contains this.
+        /// Run only the tests whose name contains FILTER
         #[arg(long, default_value = "")]
         filter: String,
-        /// The tests that look at every view of the page, instead of the others.
+        /// Run the accessibility tests of every view instead
         #[arg(long)]
         views: bool,
     },
-    /// Take screenshots at three widths, in light and dark.
+    /// Take screenshots at three widths in both themes
     Shots {
-        /// Where to put them.
+        /// Output directory
         #[arg(long, default_value = "shots")]
         into: PathBuf,
-        /// Only moments whose name contains this.
+        /// Capture only the views whose name contains FILTER
         #[arg(long, default_value = "")]
         filter: String,
-        /// In which language, by its code.
+        /// Language code, e.g. de
         #[arg(long)]
         lang: Option<String>,
-        /// At this width only.
+        /// Capture only this viewport width, in CSS pixels
         #[arg(long)]
         width: Option<u32>,
-        /// Take the README's pictures instead, into docs/pictures.
+        /// Regenerate the README's screenshots in docs/pictures instead
         #[arg(long, conflicts_with_all = ["into", "filter", "lang", "width"])]
         readme: bool,
     },
-    /// Run the browser benchmarks.
+    /// Run the browser benchmarks
     Figures {
-        /// The simulator, built for speed.
+        /// WebAssembly module of the simulator, optimized for speed
         #[arg(long)]
         stepping: Option<PathBuf>,
     },

@@ -55,7 +55,7 @@ impl Server {
     pub(crate) fn start(folder: &Path) -> Result<Server, String> {
         if !folder.join("index.html").is_file() {
             return Err(format!(
-                "{} holds no page; run `cargo xtask build` first",
+                "cannot find index.html in {}; run `cargo xtask build` first",
                 folder.display()
             ));
         }

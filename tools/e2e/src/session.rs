@@ -68,7 +68,10 @@ impl<'a> Session<'a> {
         }
         let wanted = json!({ "capabilities": { "alwaysMatch": wanted } });
         let value = call("POST", &driver.url("/session"), &wanted)?;
-        let id = value["sessionId"].as_str().ok_or("no session")?.to_owned();
+        let id = value["sessionId"]
+            .as_str()
+            .ok_or("missing session ID")?
+            .to_owned();
         let session = Session { driver, id, look };
         if driver.kind == Kind::Firefox && look.width < NARROWEST {
             session.go_to_popup()?;
@@ -182,7 +185,8 @@ impl<'a> Session<'a> {
             wide += i64::from(width) - inner.0;
             high += i64::from(height) - inner.1;
         }
-        let found = format!("the window is {inner:?}, not {width} by {height}");
+        let found =
+            format!("cannot resize the viewport to {width}x{height}; its size is {inner:?}");
         Err(Failure::Driver(found))
     }
 
@@ -260,7 +264,7 @@ fn firefox(look: Look) -> Value {
 fn webkit() -> Step<Value> {
     let binary = match std::env::var("MINIBROWSER") {
         Ok(binary) => binary,
-        Err(_) => mini_browser().ok_or("there is no MiniBrowser; set MINIBROWSER to its path")?,
+        Err(_) => mini_browser().ok_or("cannot find MiniBrowser; set MINIBROWSER to its path")?,
     };
     Ok(json!({ "binary": binary, "args": ["--automation"] }))
 }

@@ -33,7 +33,7 @@ fn show(browser: &Browser<'_>, server: &Server, name: &str) -> Step<String> {
     let view = VIEWS.iter().find(|view| view.name == name);
     view.ok_or("no such view")?.show(browser, server, None)?;
     browser.wait(
-        "downloads",
+        "downloads to finish",
         "return !document.querySelector('.status-bar p')",
     )?;
     let content = browser.run(include_str!("scripts/content.js"))?;

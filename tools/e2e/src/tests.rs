@@ -65,7 +65,7 @@ pub(crate) const fn test(
 
 /// A test of what is the same in every browser: once is enough.
 pub(crate) const fn once(test: Test) -> Test {
-    const SAME: &str = "it would tell nothing new";
+    const SAME: &str = "browser-independent, so it runs only in Chromium";
     Test {
         not_in: &[(Kind::Firefox, SAME), (Kind::Webkit, SAME)],
         ..test
@@ -102,18 +102,18 @@ fn obstacle(test: &Test, kind: Kind) -> Option<&'static str> {
         return Some(why);
     }
     if test.name == recipes::NAME && std::env::var_os("RECIPES").is_none() {
-        return Some("`cargo xtask campaign --only recipes` builds what it looks at");
+        return Some("needs the sites that `cargo xtask campaign --only recipes` builds");
     }
     if test.name == element::REACT && std::env::var_os("REACT_APP").is_none() {
         return Some("`cargo xtask test` builds the app and runs this test separately");
     }
     if test.every_view && std::env::var_os("AXE").is_none() {
-        return Some("AXE names no axe.min.js; `cargo xtask test` installs it");
+        return Some("AXE is not set to the path of axe.min.js; `cargo xtask test` installs it");
     }
     match kind {
-        Kind::Webkit if test.look.touch => Some("its driver has no fingers"),
+        Kind::Webkit if test.look.touch => Some("the driver does not support touch input"),
         Kind::Webkit if test.look.calm || test.look.dark => {
-            Some("its driver cannot say what the reader prefers")
+            Some("the driver cannot emulate dark mode or reduced motion")
         }
         _ => None,
     }
@@ -161,7 +161,7 @@ pub(crate) fn run(dist: &Path, kind: Kind, filter: &str, views: bool) -> Step {
         return Ok(());
     }
     Err(Failure::Page(format!(
-        "end-to-end tests failed; repeat one with: cargo run -p e2e -- test --browser {} --filter NAME",
+        "end-to-end tests failed; to rerun one: cargo run -p e2e -- test --browser {} --filter NAME",
         kind.to_string().to_lowercase()
     )))
 }
@@ -209,7 +209,7 @@ fn work(
                     break;
                 }
                 Err(failure) if left > 0 && failure.may_be_the_driver() => {
-                    println!("test {name} ... once more, after {seconds:.1} s\n    {failure}");
+                    println!("test {name} ... retrying after {seconds:.1} s\n    {failure}");
                 }
                 Err(failure) => {
                     failed += 1;
@@ -229,7 +229,7 @@ fn work(
 fn open<'a>(driver: &'a Driver, test: &Test) -> Step<Browser<'a>> {
     let opened = Browser::open(driver, test.look).or_else(|failure| {
         let name = test.name;
-        println!("test {name} ... once more, since no window opened\n    {failure}");
+        println!("test {name} ... retrying because no window opened\n    {failure}");
         Browser::open(driver, test.look)
     });
     opened.map_err(|failure| failure.of_the_driver().while_at("opening a window"))
@@ -245,7 +245,7 @@ fn perform(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
     if errors.is_empty() {
         return outcome;
     }
-    let says = format!("the console says: {}", errors.join("; "));
+    let says = format!("console errors: {}", errors.join("; "));
     let says = match outcome {
         Ok(()) => says,
         Err(failure) => format!("{failure}; {says}"),

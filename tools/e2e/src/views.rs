@@ -54,7 +54,7 @@ impl View {
         ))?;
         browser.settle()?;
         let is_there = "return !document.querySelector('.panel-body > p[role=status]') || window.raftworksGuard.isDown()";
-        browser.wait("the panel", is_there)?;
+        browser.wait("the panel to load", is_there)?;
         browser.settle()
     }
 }

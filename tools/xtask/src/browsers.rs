@@ -39,7 +39,7 @@ pub(crate) fn firefox() -> Outcome<PathBuf> {
     if let Some(driver) = on_path("geckodriver") {
         return Ok(driver);
     }
-    let why = "the tests run in Firefox, too";
+    let why = "needed for the Firefox tests";
     let folder = crate_tool(
         "geckodriver",
         GECKODRIVER,
@@ -69,7 +69,7 @@ pub(crate) fn debian(subject: &str, needs: &[(&str, &str)]) -> Outcome {
     let programs: Vec<&str> = missing.iter().map(|(program, _)| *program).collect();
     let packages: Vec<&str> = missing.iter().map(|(_, package)| *package).collect();
     let (programs, listed) = (programs.join(" and "), packages.join(" "));
-    let advice = format!("the {subject} tests need {programs} on the path");
+    let advice = format!("the {subject} tests need {programs} in PATH");
     if on_path("apt-get").is_none() {
         return Err(format!("{advice}; install them and try again"));
     }
@@ -79,9 +79,8 @@ pub(crate) fn debian(subject: &str, needs: &[(&str, &str)]) -> Outcome {
         // Another installation may be under way.
         command.args(["-o", "DPkg::Lock::Timeout=300"]);
         command.args(words).env("DEBIAN_FRONTEND", "noninteractive");
-        run(&mut command).map_err(|error| {
-            format!("{error}\n{advice}; as root, this does it: apt-get install {listed}")
-        })
+        run(&mut command)
+            .map_err(|error| format!("{error}\n{advice}; run `apt-get install {listed}` as root"))
     };
     install(&["update"])?;
     let mut words = vec!["install", "--yes", "--no-install-recommends"];
@@ -90,7 +89,7 @@ pub(crate) fn debian(subject: &str, needs: &[(&str, &str)]) -> Outcome {
 }
 
 fn found(program: &str) -> Outcome<PathBuf> {
-    on_path(program).ok_or_else(|| format!("{program} is not on the path"))
+    on_path(program).ok_or_else(|| format!("cannot find {program} in PATH"))
 }
 
 fn on_path(program: &str) -> Option<PathBuf> {

@@ -20,52 +20,52 @@ const STEPS: &[Step] = &[
     },
     Step {
         name: "seeds",
-        what: "a million random clusters with every fault, twenty minutes of one core",
+        what: "fuzzing of a million seeds with all fault types (20 minutes on one CPU core)",
         run: seeds,
     },
     Step {
         name: "convictions",
-        what: "a million random clusters whose messages are signed; nobody honest is convicted",
+        what: "fuzzing of a million seeds with signed messages; no honest server is accused",
         run: convictions,
     },
     Step {
         name: "second-opinion",
-        what: "the checks against slow and simple ones, in 20,000 clusters with a rule missing",
+        what: "differential testing of the checkers on 20,000 seeds with a rule disabled",
         run: second_opinion,
     },
     Step {
         name: "rules",
-        what: "no missing rule makes a server panic, in 500 clusters for each",
+        what: "no disabled rule causes a panic (500 seeds per rule)",
         run: rules,
     },
     Step {
         name: "kills",
-        what: "the replicated store, killed for ten minutes; its clients cannot tell",
+        what: "the replicated store stays linearizable through ten minutes of process kills",
         run: kills,
     },
     Step {
         name: "what-if",
-        what: "how many may fail: 10,000 predictions against what happens then",
+        what: "10,000 fault tolerance predictions match the simulation",
         run: what_if,
     },
     Step {
         name: "recipes",
-        what: "the element in other people's documentation systems, each built for real",
+        what: "the embedding recipes work with the real documentation tools",
         run: recipes::check,
     },
     Step {
         name: "states",
-        what: "every state that three real servers can reach within larger bounds",
+        what: "model checking of a three-server cluster with larger bounds",
         run: states,
     },
     Step {
         name: "subtle",
-        what: "subtle mistakes in reads, leases and promises, and how soon seeds find each",
+        what: "hand-written mutants, and how soon the fuzzer finds each",
         run: subtle,
     },
     Step {
         name: "mutants",
-        what: "the core with every small mistake, one at a time, and what notices it",
+        what: "mutation testing of the core",
         run: mutants,
     },
 ];

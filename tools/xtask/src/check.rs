@@ -14,10 +14,10 @@ pub(crate) fn all() -> Outcome {
     rust_version()?;
     trunk_watches_all_crates()?;
     release::check_packages()?;
-    tools::rustup("component", "rustfmt", "it checks the format")?;
+    tools::rustup("component", "rustfmt", "needed to check formatting")?;
     run(&mut cargo(&["fmt", "--all", "--check"]))?;
     format_of_benchmarks()?;
-    tools::rustup("component", "clippy", "it finds mistakes")?;
+    tools::rustup("component", "clippy", "needed to run the lints")?;
     run(&mut cargo(&[
         "clippy",
         "--workspace",
@@ -27,7 +27,7 @@ pub(crate) fn all() -> Outcome {
         "-D",
         "warnings",
     ]))?;
-    tools::rustup("target", tools::WASM, "the page is compiled to WebAssembly")?;
+    tools::rustup("target", tools::WASM, "needed to build the playground")?;
     let for_page = [
         "clippy",
         "--package",
@@ -96,7 +96,7 @@ fn rust_version() -> Outcome {
         .find(|package| package["name"] == "raftworks-sim");
     let ours = ours
         .and_then(version_of)
-        .ok_or("raftworks-sim states no rust-version")?;
+        .ok_or("raftworks-sim does not specify a rust-version")?;
     let others = packages
         .iter()
         .filter(|package| !package["source"].is_null());
@@ -104,13 +104,18 @@ fn rust_version() -> Outcome {
         let name = package["name"].as_str().unwrap_or_default().to_owned();
         version_of(package).map(|version| (version, name))
     });
-    let (highest, name) = asked.max().ok_or("no dependency states its rust-version")?;
+    let (highest, name) = asked
+        .max()
+        .ok_or("no dependency specifies a rust-version")?;
     if ours == highest {
-        println!("rust-version {}.{} is what {name} asks for", ours.0, ours.1);
+        println!(
+            "rust-version {}.{} matches the version that {name} requires",
+            ours.0, ours.1
+        );
         return Ok(());
     }
     Err(format!(
-        "rust-version is {}.{}, but {name} asks for {}.{}: state that in Cargo.toml",
+        "rust-version is {}.{}, but {name} requires {}.{}; update Cargo.toml",
         ours.0, ours.1, highest.0, highest.1
     ))
 }

@@ -40,7 +40,7 @@ struct Arguments {
 enum Command {
     /// Run the playground on 127.0.0.1 and rebuild it when a file changes
     Serve {
-        /// Port to listen on; if it is in use, the next free one is taken
+        /// Port to listen on; falls back to the next free port
         #[arg(long, default_value_t = 8080)]
         port: u16,
         /// Build with optimizations
@@ -72,7 +72,7 @@ enum Command {
         #[arg(long)]
         list: bool,
     },
-    /// Run the pre-release checks that take hours
+    /// Run the long-running pre-release checks
     Campaign {
         /// Run only the steps whose name contains STEP
         #[arg(long, value_name = "STEP")]
@@ -97,7 +97,7 @@ enum Command {
     },
     /// Build the CLI with profile-guided optimization for this CPU, and measure it
     Optimize,
-    /// Check the safety properties in every reachable state of three servers, within bounds
+    /// Run bounded model checking on a three-server cluster
     ModelCheck {
         /// Use larger bounds (about five minutes and 7 GB of memory)
         #[arg(long)]

@@ -36,7 +36,10 @@ pub(crate) fn check() -> Outcome {
         return Err("this step needs root to install Slurm and create namespaces".to_owned());
     }
     browsers::debian("deployment", &PROGRAMS)?;
-    let linters = tools::python(&LINTERS, "they check the Dockerfile and the Jobs")?;
+    let linters = tools::python(
+        &LINTERS,
+        "needed to lint the Dockerfile and the Kubernetes Jobs",
+    )?;
     lint(&linters)?;
 
     let binary = match std::env::var_os("RAFTWORKS") {

@@ -20,7 +20,7 @@ const MEASURED: [&str; 5] = ["fuzz", "--seeds", "0..4000", "--threads", "1"];
 
 /// Builds it, says how fast it is, and where it is.
 pub(crate) fn command_line() -> Outcome<PathBuf> {
-    let why = "it merges what was counted";
+    let why = "needed to merge the PGO profiles";
     tools::rustup("component", "llvm-tools", why)?;
     let root = std::env::current_dir().map_err(|error| error.to_string())?;
     let folder = root.join(FOLDER);
@@ -45,7 +45,7 @@ pub(crate) fn command_line() -> Outcome<PathBuf> {
     run(&mut Command::new(programs.join("examples/events")))?;
     run(Command::new(programs.join("raftworks")).args(MEASURED))?;
     let program = programs.join("raftworks");
-    println!("\nThe command line is {}", program.display());
+    println!("\nThe optimized binary is at {}", program.display());
     Ok(program)
 }
 
@@ -60,7 +60,10 @@ impl Host {
         let sysroot = output(Command::new("rustc").args(["--print", "sysroot"]));
         Ok(Host {
             triple: host()?,
-            sysroot: sysroot.ok_or("rustc names no sysroot")?.trim_end().into(),
+            sysroot: sysroot
+                .ok_or("`rustc --print sysroot` failed")?
+                .trim_end()
+                .into(),
         })
     }
 

@@ -60,7 +60,8 @@ pub(crate) fn pack(base_url: Option<&str>) -> Outcome<Option<PathBuf>> {
 /// Tests the tarball in `dist/` as a dependency of two projects: strict TypeScript without
 /// React's types, and a React app that is rendered in Node and then hydrated in Chromium.
 pub(crate) fn test() -> Outcome {
-    let typescript = tools::npm_package("typescript", TYPESCRIPT, "it checks the package's types");
+    let typescript =
+        tools::npm_package("typescript", TYPESCRIPT, "needed to type-check the package");
     let (typescript, esbuild) = typescript
         .zip(tools::esbuild())
         .ok_or("the package tests need npm; install Node and try again")?;

@@ -25,7 +25,7 @@ pub(crate) fn build() -> Outcome {
         split::cut(&tools)?;
     } else {
         run(trunk.env(FLAGS, remap_paths()))?;
-        println!("Built as one module: everything works, but the first download is larger.");
+        println!("Built without code splitting; the initial download will be larger.");
     }
     minify(&tools)?;
     offline::write(Path::new(DIST))?;
@@ -36,7 +36,7 @@ pub(crate) fn build() -> Outcome {
 /// Optimizes the modules and minifies scripts and style sheets, if the tools are installed.
 fn minify(tools: &tools::Tools) -> Outcome {
     if !tools.wasm_opt || !tools.esbuild {
-        println!("Some tools are missing: everything works, but the download is larger.");
+        println!("wasm-opt or esbuild is missing; the download will be larger.");
     }
     let files = files_in(DIST)?;
     let with_extension = |wanted: &'static [&str]| {

@@ -61,7 +61,7 @@ fn unpack(address: &str, digest: &str, folder: &Path) -> bool {
     };
     let found = sha256(&fetched.stdout);
     if found != digest {
-        println!("{address} is not what was published: its SHA-256 is {found}.");
+        println!("Checksum mismatch for {address}: found SHA-256 {found}.");
         return false;
     }
     let mut tar = Command::new("tar");

@@ -58,7 +58,7 @@ pub(crate) fn check() -> Outcome {
     run_command(&mut cargo(&["build", "--quiet", "--package", "raftworks"]))?;
     let mut programs = vec![
         absolute(Path::new("target/debug"))?,
-        tools::python(&PYTHON, "they build the recipes")?,
+        tools::python(&PYTHON, "needed to build the recipes")?,
     ];
     programs.extend(std::env::split_paths(&tools::mdbook()?));
     let path = std::env::join_paths(programs).map_err(|error| error.to_string())?;

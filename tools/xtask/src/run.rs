@@ -8,7 +8,7 @@ use crate::Outcome;
 /// Goes to the root of the workspace, wherever the command was called.
 pub(crate) fn enter_root() -> Outcome {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
-    let root = root.ok_or("the workspace has no root")?;
+    let root = root.ok_or("cannot find the workspace root")?;
     std::env::set_current_dir(root).map_err(|error| error.to_string())
 }
 
@@ -49,7 +49,9 @@ pub(crate) fn host() -> Outcome<String> {
     let version = output(Command::new("rustc").arg("-vV")).ok_or("rustc -vV failed")?;
     let mut lines = version.lines();
     let host = lines.find_map(|line| line.strip_prefix("host: "));
-    Ok(host.ok_or("rustc does not name its host")?.to_owned())
+    Ok(host
+        .ok_or("cannot find the host triple in the output of `rustc -vV`")?
+        .to_owned())
 }
 
 /// `cargo` with these words.

@@ -139,7 +139,11 @@ pub(crate) fn print() -> Outcome {
 
 /// The core alone, with a driver that uses all of it.
 fn core() -> Outcome {
-    tools::rustup("target", tools::WASM, "the core is compiled to WebAssembly")?;
+    tools::rustup(
+        "target",
+        tools::WASM,
+        "needed to measure the size of the core",
+    )?;
     let mut build = cargo(&[
         "build",
         "--quiet",

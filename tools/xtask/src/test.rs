@@ -119,7 +119,7 @@ pub(crate) fn run(full: bool, only: Option<&str>, list: bool) -> Outcome {
     let foreground = [BROWSER, if_full(FULL_BROWSER)].concat();
     let background = [WASM, if_full(FULL_BUILDS)].concat();
     // Both sides need it, and only one rustup may install at a time.
-    tools::rustup("target", tools::WASM, "the page is compiled to WebAssembly")?;
+    tools::rustup("target", tools::WASM, "needed to build the playground")?;
     let xtask = std::env::current_exe().map_err(|error| error.to_string())?;
     let failed = AtomicBool::new(false);
     let until_one_fails = |steps: &[Step], take: &dyn Fn(&Step) -> Outcome| {
@@ -133,7 +133,7 @@ pub(crate) fn run(full: bool, only: Option<&str>, list: bool) -> Outcome {
             let others = scope.spawn(move || until_one_fails(others, &apart));
             let first = until_one_fails(steps, &|step| take("test", step));
             if !others.is_finished() {
-                println!("\nWaiting for what runs in the background.");
+                println!("\nWaiting for the background steps to finish.");
             }
             match (first, others.join().map_err(|_| "a step panicked")?) {
                 (Err(one), Err(other)) => Err(format!("{one}\n\n{other}")),
@@ -172,7 +172,7 @@ fn take(command: &str, Step { name, what, run }: &Step) -> Outcome {
     let outcome = run();
     let seconds = start.elapsed().as_secs();
     outcome.map_err(|error| {
-        format!("=== {name} failed after {seconds} s\n{error}\nRepeat it with: cargo xtask {command} --only {name}")
+        format!("=== {name} failed after {seconds} s\n{error}\nTo rerun this step: cargo xtask {command} --only {name}")
     })?;
     println!("=== {name} passed in {seconds} s");
     Ok(())
@@ -240,7 +240,7 @@ fn no_std() -> Outcome {
         tools::rustup(
             "target",
             target,
-            "it proves that the core needs no standard library",
+            "needed to check that the core builds as no_std",
         )?;
         // Where the feature `ablation` is off, some code is not used: whoever depends on the
         // core would see the warnings.
@@ -318,7 +318,7 @@ fn firefox() -> Outcome {
 
 fn webkit() -> Outcome {
     if cfg!(not(target_os = "linux")) {
-        println!("WebKit for GTK runs on Linux only: left out here.");
+        println!("Skipped: WebKitGTK needs Linux.");
         return Ok(());
     }
     in_browser("webkit", "WEBKITDRIVER", browsers::webkit()?)

@@ -58,19 +58,19 @@ fn links(browser: &Browser<'_>, server: &Server) -> Step {
     browser.run("window.open = (url) => { window.opened = new URL(url, location).href; }")?;
     browser.press(&["/"])?;
     browser.wait(
-        "the search",
+        "the search field to get focus",
         "return document.activeElement.matches('[data-part=find] input')",
     )?;
     browser.type_text("book")?;
     browser.press(&["Enter"])?;
     let book = server.url("book/index.html").into();
     equal(
-        "the search opens",
+        "the URL that the search opens",
         &browser.wait("a new tab", "return window.opened")?,
         &book,
     )?;
     equal(
-        "the header links to",
+        "the header's link",
         browser.run("return document.querySelector('.header .docs').href")?,
         book,
     )?;
@@ -100,7 +100,7 @@ fn figures(browser: &Browser<'_>, server: &Server) -> Step {
     let mut pages = Vec::new();
     find(&server.folder().join("book"), &mut pages);
     check(
-        "the book is there: `cargo xtask site` builds it",
+        "the book exists (`cargo xtask site` builds it)",
         pages.len() > 10,
     )?;
     for page in pages {
@@ -108,7 +108,10 @@ fn figures(browser: &Browser<'_>, server: &Server) -> Step {
         let path = path.to_string_lossy().replace('\\', "/");
         browser.go(&server.url(&path))?;
         let lives = browser.run("return customElements.whenDefined('raft-playground').then(() => Promise.all([...document.querySelectorAll('raft-playground')].map(it => it.state()))).then(all => all.every(it => it.servers.length > 1), error => error.message)")?;
-        check(&format!("{path}: {lives}"), lives == true)?;
+        check(
+            &format!("every player in {path} loads (result: {lives})"),
+            lives == true,
+        )?;
     }
     browser.errors().map(drop)
 }

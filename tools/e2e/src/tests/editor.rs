@@ -12,10 +12,7 @@ pub(super) const TESTS: &[Test] = &[
     test("the_editor_shows_errors_while_typing", "index.html", errors),
     Test {
         // There, undoing is a command of the desktop's toolkit.
-        not_in: &[(
-            Kind::Webkit,
-            "its driver does not press Ctrl+Z for the toolkit",
-        )],
+        not_in: &[(Kind::Webkit, "the driver does not forward Ctrl+Z to GTK")],
         ..test("the_editor_completes_keywords", "index.html", offers)
     },
     test(
@@ -62,7 +59,7 @@ pub(super) fn edit(browser: &Browser<'_>, text: &str) -> Step {
     ))?;
     browser
         .wait(
-            "the text",
+            "the text to be inserted",
             &format!("return {FIELD}.value === {}", json!(text)),
         )
         .map(drop)
@@ -73,13 +70,17 @@ fn errors(browser: &Browser<'_>, _: &Server) -> Step {
     let listed = "const e = [...document.querySelectorAll('[data-part=editor-errors] button')].map(b => b.innerText);";
     browser.wait("two errors", &format!("{listed} return e.length === 2 && e[0].includes('line 2, column 7') && e[0].includes('did you mean “crash”') && e[1].includes('“leader”')"))?;
     let marked = browser.run("return [...document.querySelectorAll('.editor-marks .wrong')].map(m => m.innerText).join()")?;
-    equal("marked", marked, "crsh,leder".into())?;
+    equal("the words marked as errors", marked, "crsh,leder".into())?;
     // It lies exactly over the word in the field, which is the same sheet.
     let over = browser.run(&format!("const f = {FIELD}.getBoundingClientRect(), m = document.querySelector('.editor-marks').getBoundingClientRect(); return Math.abs(f.left - m.left) < 1 && Math.abs(f.top - m.top) < 1 && Math.abs(f.width - m.width) < 1 && {FIELD}.scrollWidth <= {FIELD}.clientWidth + 1"))?;
-    equal("the layers agree", over, true.into())?;
-    browser.wait("it is told politely", "const s = document.querySelector('[data-part=editor-said]'); return s.getAttribute('role') === 'status' && s.innerText.startsWith('2 errors. The first: line 2, column 7')")?;
     equal(
-        "nothing to tidy",
+        "the error overlay is aligned with the field",
+        over,
+        true.into(),
+    )?;
+    browser.wait("the errors to be announced in a live region", "const s = document.querySelector('[data-part=editor-said]'); return s.getAttribute('role') === 'status' && s.innerText.startsWith('2 errors. The first: line 2, column 7')")?;
+    equal(
+        "the format button is disabled",
         browser.run("return document.querySelector('[data-action=format-text]').disabled")?,
         true.into(),
     )?;
@@ -93,10 +94,10 @@ fn errors(browser: &Browser<'_>, _: &Server) -> Step {
     // The cluster was not touched, not even by trying to run it.
     let digest = browser.run("return raftworks.digest()")?;
     browser.press(&["Ctrl+Enter"])?;
-    browser.wait("why not", "return document.querySelector('[data-part=scenario-error]')?.innerText.includes('line 3, column 8')")?;
+    browser.wait("the error message", "return document.querySelector('[data-part=scenario-error]')?.innerText.includes('line 3, column 8')")?;
     equal("digest", browser.run("return raftworks.digest()")?, digest)?;
     equal(
-        "the cursor is at the error",
+        "the selected text",
         browser.run(&format!(
             "return {FIELD}.value.slice({FIELD}.selectionStart, {FIELD}.selectionEnd)"
         ))?,
@@ -111,32 +112,32 @@ fn offers(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     let offered = "const o = [...document.querySelectorAll('[data-part=offers] button')].map(b => b.innerText);";
     browser.wait(
-        "what may follow",
+        "completions",
         &format!(
             "{offered} return o.includes('after') && o.includes('say') && o.includes('crash')"
         ),
     )?;
     browser.type_text("cra")?;
     browser.wait(
-        "one word",
+        "a single completion",
         &format!("{offered} return o.join() === 'crash'"),
     )?;
     browser.press(&["Ctrl+Space"])?;
     browser.wait(
-        "it is typed",
+        "the completion to be inserted",
         &format!("return {FIELD}.value.endsWith('then crash ')"),
     )?;
     browser.type_text("fi")?;
     browser.wait(
-        "the name is offered",
+        "the server name as a completion",
         &format!("{offered} return o.join() === 'first'"),
     )?;
     browser.click("[data-part=offers] button")?;
-    browser.wait("by mouse, too", &format!("return {FIELD}.value.endsWith('then crash first ') && document.activeElement === {FIELD}"))?;
+    browser.wait("the clicked completion to be inserted", &format!("return {FIELD}.value.endsWith('then crash first ') && document.activeElement === {FIELD}"))?;
     browser.press(&["Ctrl+z"])?;
     browser
         .wait(
-            "it can be undone",
+            "the completion to be undone",
             &format!("return {FIELD}.value.endsWith('then crash fi')"),
         )
         .map(drop)
@@ -158,16 +159,16 @@ fn keyboard(browser: &Browser<'_>, _: &Server) -> Step {
     browser.type_text("at 1s   crash 2")?;
     browser.click("[data-action=format-text]")?;
     browser.wait(
-        "it is tidy",
+        "the text to be formatted",
         &format!(
             "return {FIELD}.value === 'title \"Typed\"  # mine\\n\\nservers 3\\nat 1s crash 2\\n'"
         ),
     )?;
     browser.press(&["Ctrl+Enter"])?;
-    browser.wait("it runs", "const s = raftworks.state(); return s.servers.length === 3 && s.playing && !document.querySelector('dialog').open")?;
+    browser.wait("the scenario to run", "const s = raftworks.state(); return s.servers.length === 3 && s.playing && !document.querySelector('dialog').open")?;
     browser
         .wait(
-            "its title",
+            "the scenario's title",
             "return document.querySelector('[data-menu=title] summary').innerText.trim() === 'Typed'",
         )
         .map(drop)
@@ -176,24 +177,30 @@ fn keyboard(browser: &Browser<'_>, _: &Server) -> Step {
 fn draft(browser: &Browser<'_>, _: &Server) -> Step {
     edit(browser, "servers 3\nat 1s cra")?;
     browser.press(&["Escape"])?;
-    browser.wait("it closes", "return !document.querySelector('dialog').open")?;
+    browser.wait(
+        "the editor to close",
+        "return !document.querySelector('dialog').open",
+    )?;
     browser.press(&["e"])?;
     browser.wait(
-        "it is still there",
+        "the draft to be restored",
         &format!("return {FIELD}?.value === 'servers 3\\nat 1s cra'"),
     )?;
     // Another scenario is another text.
     browser.press(&["Escape"])?;
-    browser.wait("it closes", "return !document.querySelector('dialog').open")?;
+    browser.wait(
+        "the editor to close",
+        "return !document.querySelector('dialog').open",
+    )?;
     browser.run("location.hash = 'v=1&scenario=split-vote'")?;
     browser.wait(
-        "it opens",
+        "the other scenario to load",
         "return raftworks.state().scenario === 'split-vote'",
     )?;
     browser.press(&["e"])?;
     browser
         .wait(
-            "its text",
+            "the other scenario's text",
             &format!(
                 "return {FIELD}?.value.startsWith('title') && {FIELD}.value.includes('split')"
             ),
@@ -207,7 +214,7 @@ fn files(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("window.saved = null; HTMLAnchorElement.prototype.click = function () { window.saved = this.download; window.savedHref = this.href; }")?;
     browser.click("[data-action=save-text]")?;
     browser.wait(
-        "a file",
+        "the download",
         "return window.saved === 'scenario.raft' && window.savedHref.startsWith('blob:')",
     )?;
     // A file takes the place of the text; one that is too large does not.
@@ -216,13 +223,13 @@ fn files(browser: &Browser<'_>, _: &Server) -> Step {
     };
     choose("'servers 4\\n'")?;
     browser.wait(
-        "its text",
+        "the file's contents",
         &format!("return {FIELD}.value === 'servers 4\\n'"),
     )?;
     choose("'#'.repeat(70000)")?;
-    browser.wait("why not", "return document.querySelector('[data-part=scenario-error]')?.innerText.includes('70000 bytes')")?;
+    browser.wait("the error message", "return document.querySelector('[data-part=scenario-error]')?.innerText.includes('70000 bytes')")?;
     equal(
-        "the text",
+        "the text after a rejected file",
         browser.run(&format!("return {FIELD}.value"))?,
         "servers 4\n".into(),
     )
@@ -235,14 +242,14 @@ fn tried(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     let digest = browser.run("return raftworks.digest()")?;
     browser.click("[data-action=try-text]")?;
-    browser.wait("what came out", "const t = document.querySelector('[data-part=tried]'); const l = [...t.children].map(c => c.innerText); return t.getAttribute('aria-live') === 'polite' && l.length === 3 && l[0].includes('line 3') && l[0].endsWith('so with all 21 seeds') && l[1].includes('line 4: expect term 9 by 1s: not with seed 1 (21 of 21 seeds)') && l[2].includes('no property')")?;
+    browser.wait("the results for all seeds", "const t = document.querySelector('[data-part=tried]'); const l = [...t.children].map(c => c.innerText); return t.getAttribute('aria-live') === 'polite' && l.length === 3 && l[0].includes('line 3') && l[0].endsWith('so with all 21 seeds') && l[1].includes('line 4: expect term 9 by 1s: not with seed 1 (21 of 21 seeds)') && l[2].includes('no property')")?;
     equal("digest", browser.run("return raftworks.digest()")?, digest)?;
     // What came out of another text says nothing of this one.
     browser.run(&format!("{FIELD}.focus()"))?;
     browser.type_text("#")?;
     browser
         .wait(
-            "it is gone",
+            "the results to be cleared",
             "return document.querySelector('[data-part=tried]').children.length === 0",
         )
         .map(drop)
@@ -254,14 +261,14 @@ fn run_saved(browser: &Browser<'_>, _: &Server) -> Step {
     browser.press(&["e"])?;
     browser.wait("the editor", &format!("return {FIELD}?.value.length > 0"))?;
     browser.click("[data-action=run-as-text]")?;
-    browser.wait("what was done", &format!("const t = {FIELD}.value; return t.includes('at 900ms crash 2') && t.includes('at 1300ms partition 1 | rest')"))?;
+    browser.wait("the actions to appear in the text", &format!("const t = {FIELD}.value; return t.includes('at 900ms crash 2') && t.includes('at 1300ms partition 1 | rest')"))?;
     browser.run("const make = URL.createObjectURL; URL.createObjectURL = b => { b.text().then(t => { window.savedText = t; }); return make.call(URL, b); }; HTMLAnchorElement.prototype.click = function () { window.saved = this.download; }")?;
     browser.click("[data-action=run-as-test]")?;
-    browser.wait("a test", "return window.saved === 'raftworks_run.rs' && window.savedText?.includes('#[test]') && window.savedText.includes('crash 2')")?;
+    browser.wait("the test to be downloaded", "return window.saved === 'raftworks_run.rs' && window.savedText?.includes('#[test]') && window.savedText.includes('crash 2')")?;
     browser.run(&format!("{FIELD}.focus()"))?;
     browser.press(&["Ctrl+Enter"])?;
     browser.wait(
-        "it runs",
+        "the scenario to run",
         "return !document.querySelector('dialog').open && raftworks.state().scenario === ''",
     )?;
     browser.run("raftworks.pause(); raftworks.seekTime(2000000)")?;

@@ -30,7 +30,7 @@ fn manners(browser: &Browser<'_>, _: &Server) -> Step {
     browser.frame(Some("iframe"))?;
     browser.wait_ready()?;
     browser.wait(
-        "time passing in view",
+        "playback to advance while visible",
         "return raftworks.state().time_us > 5000",
     )?;
     equal(
@@ -40,13 +40,17 @@ fn manners(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     let stored = browser
         .run("return [localStorage.length, sessionStorage.length, document.cookie.length]")?;
-    equal("stored", stored, serde_json::json!([0, 0, 0]))?;
+    equal(
+        "local storage, session storage and cookie sizes",
+        stored,
+        serde_json::json!([0, 0, 0]),
+    )?;
     let out = browser.run(
         "const a = document.querySelector('[data-part=open-page]'); return [a.target, a.href]",
     )?;
-    equal("opens", &out[0], &"_blank".into())?;
+    equal("the link's target", &out[0], &"_blank".into())?;
     check(
-        "the full page at this moment",
+        "the link opens the same scenario in the playground",
         out[1].as_str().is_some_and(|link| {
             link.contains("/index.html#v=2&") && link.contains("&scenario=clean-election&")
         }),
@@ -55,36 +59,44 @@ fn manners(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("window.scrollTo(0, 0)")?;
     browser.frame(Some("iframe"))?;
     // Out of view: after the observers have been told, no frame is asked for.
-    browser.wait("rest out of view", "const n = raftworks.frames().length; return new Promise(done => setTimeout(() => done(raftworks.frames().length === n), 100))")?;
+    browser.wait("rendering to stop while offscreen", "const n = raftworks.frames().length; return new Promise(done => setTimeout(() => done(raftworks.frames().length === n), 100))")?;
     let time = browser.run("return raftworks.state().time_us")?;
     equal(
-        "time stands still",
+        "the time while offscreen",
         browser.run("return raftworks.state().time_us")?,
         time,
     )?;
     browser.frame(None)?;
     let scrolled = browser.run("return document.documentElement.scrollTop")?;
-    equal("the page is where it was scrolled to", scrolled, 0.into())
+    equal("the host page's scroll position", scrolled, 0.into())
 }
 
 /// The element plays an author's own text from its start to its end, answers, and tells.
 fn element(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("window.told = []; const it = document.querySelector('#own'); for (const name of ['ready', 'play', 'ended', 'leaderchange', 'error']) it.addEventListener(name, event => told.push(name + (event.detail?.leader ?? event.detail?.message ?? ''))); it.scrollIntoView({block: 'center'})")?;
     browser.wait(
-        "it is ready",
+        "the player to be ready",
         "return told.includes('ready') && document.querySelector('#own img').offsetHeight === 0",
     )?;
     let start = browser.run("return document.querySelector('#own').state().then(state => [state.time_us, state.servers.length, state.playing])")?;
-    equal("the start", start, serde_json::json!([1_000_000, 3, false]))?;
+    equal(
+        "the initial state",
+        start,
+        serde_json::json!([1_000_000, 3, false]),
+    )?;
     browser
         .run("const it = document.querySelector('#own'); it.playbackRate = 1; return it.play()")?;
     browser.wait(
-        "the end",
+        "playback to end",
         "return told.includes('ended') && document.querySelector('#own').paused",
     )?;
     let end = browser
         .run("const it = document.querySelector('#own'); return [it.currentTime, it.duration]")?;
-    equal("the end", end, serde_json::json!([1.4, 1.4]))?;
+    equal(
+        "the final time and the duration",
+        end,
+        serde_json::json!([1.4, 1.4]),
+    )?;
     let told = browser.run("return told.join()")?.to_string();
     check(
         &told,
@@ -93,7 +105,7 @@ fn element(browser: &Browser<'_>, _: &Server) -> Step {
     // Played once more, it begins again, and what was done to the cluster is gone.
     browser.run("return document.querySelector('#own').play()")?;
     browser.wait(
-        "the start",
+        "playback to restart",
         "const it = document.querySelector('#own'); return !it.paused && it.currentTime < 1.35",
     )?;
     // A page that moves the element keeps its scenario, and is answered before anybody
@@ -101,7 +113,11 @@ fn element(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("document.body.prepend(document.querySelector('#own')); window.scrollTo(0, document.body.scrollHeight)")?;
     let servers = browser
         .run("return document.querySelector('#own').state().then(state => state.servers.length)")?;
-    equal("the same scenario", servers, 3.into())
+    equal(
+        "the server count after moving the element",
+        servers,
+        3.into(),
+    )
 }
 
 /// Whoever types into the page around a player is not interrupted by it.
@@ -114,13 +130,13 @@ fn question(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     browser.settle()?;
     let active = browser.run("return document.activeElement.tagName")?;
-    equal("the keyboard is in the field", active, "INPUT".into())
+    equal("the focused element", active, "INPUT".into())
 }
 
 fn wrong(browser: &Browser<'_>, _: &Server) -> Step {
     let caption = browser.text("[role=alert]")?;
     check(
-        "it says what is wrong",
+        "the error names the unknown scenario and lists valid ones",
         caption.contains("nothing") && caption.contains("figure-7"),
     )
 }

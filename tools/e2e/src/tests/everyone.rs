@@ -40,7 +40,7 @@ const MAIN_VIEWS: [&str; 15] = [
 const fn main_views(name: &'static str, look: Look) -> Test {
     Test {
         look,
-        not_in: &[(Kind::Chromium, "every view is looked at there")],
+        not_in: &[(Kind::Chromium, "covered by the tests of every view")],
         ..test(name, "index.html", in_main_views)
     }
 }
@@ -183,7 +183,7 @@ fn contrast(browser: &Browser<'_>, _: &Server) -> Step {
 fn tab(browser: &Browser<'_>, _: &Server) -> Step {
     let script = include_str!("../scripts/focus.js");
     let all = texts(&browser.run(script)?["all"]);
-    check("there are controls", all.len() > 20)?;
+    check("more than 20 controls are found", all.len() > 20)?;
     let mut reached = Vec::new();
     let mut found = Vec::new();
     // Some browsers stop at whatever scrolls, too.
@@ -196,10 +196,10 @@ fn tab(browser: &Browser<'_>, _: &Server) -> Step {
         // Nothing is seen to have the focus in a window that has none itself, and no
         // window has it on WebKit's screen.
         if now["seen"] != true && browser.kind() != Kind::Webkit {
-            found.push(format!("{at}: its focus is not seen"));
+            found.push(format!("{at}: no visible focus indicator"));
         }
         if now["named"] != true {
-            found.push(format!("{at}: it has no name"));
+            found.push(format!("{at}: no accessible name"));
         }
         if let Some(by) = now["covered"].as_str() {
             found.push(format!("{at}: covered by {by}"));
@@ -210,7 +210,7 @@ fn tab(browser: &Browser<'_>, _: &Server) -> Step {
         reached.push(at.to_owned());
     }
     let missed = all.iter().filter(|control| !reached.contains(control));
-    found.extend(missed.map(|control| format!("{control}: not reached")));
+    found.extend(missed.map(|control| format!("{control}: not reachable with Tab")));
     none(&found)
 }
 
@@ -224,38 +224,46 @@ fn names(browser: &Browser<'_>, _: &Server) -> Step {
     let leader = name("[data-key=server-5]")?;
     let begins = |name: &Value, with: &str| name.as_str().is_some_and(|it| it.starts_with(with));
     check(
-        &format!("{leader} says what it is"),
+        &format!("the label {leader} describes the leader"),
         begins(&leader, "server 5, leader of term 2"),
     )?;
     let message = name(".message")?;
     check(
-        &format!("{message} says what it is"),
+        &format!("the label {message} describes the message"),
         begins(&message, "AppendEntries"),
     )?;
     let told = browser.run(
         "return document.querySelector('.say').closest('[aria-live]')?.getAttribute('aria-live')",
     )?;
-    equal("the sentence is told", told, json!("polite"))
+    equal("the caption's aria-live attribute", told, json!("polite"))
 }
 
 fn language(browser: &Browser<'_>, _: &Server) -> Step {
     browser.press(&["2"])?;
     let untouched = "const s = raftworks.state(); return [s.event, s.speed, s.playing, raftworks.digest(), document.querySelector('.server.chosen')?.dataset.key]";
     browser.wait(
-        "server 2",
+        "server 2 to be selected",
         "return !!document.querySelector('[data-key=server-2].chosen')",
     )?;
     let before = browser.run(untouched)?;
     for (word, code) in [("deutsch", "de"), ("english", "en")] {
         find(browser, word)?;
         browser.wait(
-            "the language",
+            "the language to change",
             &format!("return document.documentElement.lang === '{code}'"),
         )?;
         browser.settle()?;
-        equal("the run", browser.run(untouched)?, before.clone())?;
+        equal(
+            "the player's state",
+            browser.run(untouched)?,
+            before.clone(),
+        )?;
         let links = format!("return raftworks.link().includes('?lang={code}#')");
-        equal("links", browser.run(&links)?, json!(true))?;
+        equal(
+            "links include the language",
+            browser.run(&links)?,
+            json!(true),
+        )?;
         if code == "de" {
             let english = browser.run(include_str!("../scripts/english.js"))?;
             none(&texts(&english))?;
@@ -267,7 +275,10 @@ fn language(browser: &Browser<'_>, _: &Server) -> Step {
 /// As it comes out of a printer: in light colours, without what paper cannot do.
 fn paper(browser: &Browser<'_>, _: &Server) -> Step {
     let pdf = browser.print()?;
-    check("a document", pdf.starts_with(b"%PDF") && pdf.len() > 10_000)?;
+    check(
+        "the output is a PDF",
+        pdf.starts_with(b"%PDF") && pdf.len() > 10_000,
+    )?;
     let pages = pdf
         .windows(12)
         .filter(|part| part.starts_with(b"/Type /Page") && !part.ends_with(b"s"));
@@ -276,5 +287,9 @@ fn paper(browser: &Browser<'_>, _: &Server) -> Step {
     let seen = "const seen = s => [...document.querySelectorAll(s)].filter(e => e.checkVisibility() && e.getClientRects().length).length; return [seen('.cluster .server'), seen('.say'), getComputedStyle(document.body).backgroundColor]";
     let seen = browser.run(seen)?;
     browser.print_media(false)?;
-    equal("what is seen", seen, json!([5, 1, "rgb(255, 255, 255)"]))
+    equal(
+        "visible servers, captions and the background color",
+        seen,
+        json!([5, 1, "rgb(255, 255, 255)"]),
+    )
 }

@@ -24,7 +24,7 @@ pub(super) const TESTS: &[Test] = &[
     Test {
         not_in: &[(
             Kind::Webkit,
-            "there, 'self' in a policy allows nothing in a frame without rights: not even the page's own script",
+            "in a sandboxed iframe, the CSP source 'self' does not match the page's own scripts",
         )],
         ..test(
             "a_player_works_in_a_sandboxed_iframe",
@@ -51,16 +51,20 @@ fn views(browser: &Browser<'_>, _: &Server) -> Step {
     let servers = browser.run("return all()[0].state().then(it => it.servers.length)")?;
     equal("servers", servers, 5.into())?;
     browser.player_frame("raft-playground")?;
-    browser.wait("the logs, in their own style", "const it = document.querySelector('.logs td.committed > span'); return !!it && getComputedStyle(it).display === 'grid'")?;
+    browser.wait("the styled log view", "const it = document.querySelector('.logs td.committed > span'); return !!it && getComputedStyle(it).display === 'grid'")?;
     let seen = "return ['.cluster .server', '.logs tbody tr'].map(it => document.querySelectorAll(it).length)";
-    equal("both views", browser.run(seen)?, json!([5, 5]))?;
+    equal(
+        "servers in the cluster view and the log view",
+        browser.run(seen)?,
+        json!([5, 5]),
+    )?;
     browser.run("document.querySelector('.cluster .server').dispatchEvent(new KeyboardEvent('keydown', {key: 'Enter', bubbles: true}))")?;
     browser.wait(
-        "a chosen server",
+        "a selected server",
         "return !!document.querySelector('.server.chosen')",
     )?;
     let verbs = browser.run("return document.querySelectorAll('[data-part=verbs]').length")?;
-    equal("nothing can be done to it", verbs, 0.into())?;
+    equal("action menus with basic controls", verbs, 0.into())?;
     browser.frame(None)?;
     browser.run(
         "all()[0].setAttribute('controls', 'none'); all()[0].setAttribute('views', 'sequence')",
@@ -68,11 +72,11 @@ fn views(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("return all()[0].state()")?;
     browser.player_frame("raft-playground")?;
     browser.wait(
-        "the sequence",
+        "the sequence diagram",
         "return !!document.querySelector('.diagram canvas')",
     )?;
     let transport = browser.run("return document.querySelectorAll('.transport, .time').length")?;
-    equal("no transport", transport, 0.into())
+    equal("playback controls with controls=none", transport, 0.into())
 }
 
 fn turns(browser: &Browser<'_>, _: &Server) -> Step {
@@ -82,17 +86,17 @@ fn turns(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     let paused = |states: &str| format!("return String(all().map(it => it.paused)) === '{states}'");
     browser.run("return all()[0].play()")?;
-    browser.wait("the first plays", &paused("false,true"))?;
+    browser.wait("the first player to play", &paused("false,true"))?;
     browser.run("return all()[1].play()")?;
     browser.wait(
-        "the second plays, and the first waits",
+        "the second player to play and the first to pause",
         &paused("true,false"),
     )?;
     browser.run("return all()[1].pause()")?;
-    browser.wait("quiet", &paused("true,true"))?;
+    browser.wait("both players to pause", &paused("true,true"))?;
     browser.run("all().forEach(it => it.setAttribute('together', ''))")?;
     browser.run("return Promise.all(all().map(it => it.play()))")?;
-    browser.wait("both play", &paused("false,false"))?;
+    browser.wait("both players to play", &paused("false,false"))?;
     Ok(())
 }
 
@@ -105,7 +109,7 @@ fn six(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("document.querySelector('.host-gap').style.minHeight = '9000px'; window.movedAway = performance.now(); all().forEach(it => it.replaceWith(it.cloneNode(true)))")?;
     let idle = "let calls = 0; const ask = requestAnimationFrame; window.requestAnimationFrame = it => { calls += 1; return ask(it); }; return new Promise(done => setTimeout(() => done([calls, performance.getEntriesByType('resource').filter(it => it.startTime > movedAway && /wasm|embed/.test(it.name)).length]), 500))";
     equal(
-        "calls, and files of the player",
+        "animation frame requests and player downloads",
         browser.run(idle)?,
         json!([0, 0]),
     )?;
@@ -137,7 +141,7 @@ fn strict(browser: &Browser<'_>, _: &Server) -> Step {
     let gone = "const it = document.querySelector('#own'); it.remove(); return it.state().then(() => '', error => error.message)";
     let gone = browser.run(gone)?;
     check(
-        "a player that was removed says so",
+        "calls to a removed player are rejected",
         gone.as_str()
             .is_some_and(|it| it.contains("not in the page")),
     )

@@ -61,7 +61,7 @@ const fn network(
     path: &'static str,
     run: fn(&Browser<'_>, &Server) -> Step,
 ) -> Test {
-    const WHY: &str = "its driver cannot delay or block requests";
+    const WHY: &str = "the driver cannot delay or block requests";
     Test {
         not_in: &[(Kind::Firefox, WHY), (Kind::Webkit, WHY)],
         ..test(name, path, run)
@@ -136,7 +136,7 @@ fn main_module(browser: &Browser<'_>, server: &Server) -> Step {
     browser.wait("the error message", retrying)?;
     // A share link does not show the first chapter's animation.
     visit(browser, server, "index.html#v=2&scenario=leader-crash")?;
-    browser.wait("no animation", "const it = document.querySelector('.film.wide'); return !!it && getComputedStyle(it).display === 'none'")?;
+    browser.wait("the animation to be hidden", "const it = document.querySelector('.film.wide'); return !!it && getComputedStyle(it).display === 'none'")?;
     browser.wait("the error message", retrying)?;
     block(browser, &[])?;
     browser.wait_ready()?;
@@ -221,10 +221,14 @@ fn lost_connection(browser: &Browser<'_>, server: &Server) -> Step {
     block(browser, &[])?;
     wait_for(browser, ".facts.lab")?;
     browser.wait(
-        "the message to go",
+        "the message to disappear",
         "return !document.querySelector('.status-bar p')",
     )?;
-    equal("the run", browser.run("return raftworks.digest()")?, digest)?;
+    equal(
+        "the digest",
+        browser.run("return raftworks.digest()")?,
+        digest,
+    )?;
     check(
         "the console reports the failures",
         !browser.errors()?.is_empty(),
@@ -262,7 +266,10 @@ fn distant_link(browser: &Browser<'_>, server: &Server) -> Step {
     browser.press(&["Escape"])?;
     browser.wait_ready()?;
     let stopped_at = browser.state()?["event"].as_u64().unwrap_or_default();
-    check("it stopped midway", (1..1_999_999).contains(&stopped_at))?;
+    check(
+        "the replay stopped midway",
+        (1..1_999_999).contains(&stopped_at),
+    )?;
 
     // The same by mouse, for a link that is opened later.
     browser.run("raftworks.open('#v=2&text=servers+9%0Aclient+pause+0ms&at=2000000')")?;
@@ -273,7 +280,7 @@ fn distant_link(browser: &Browser<'_>, server: &Server) -> Step {
         !is_shown(browser, "[data-part=replaying]")?,
     )?;
     check(
-        "it stopped midway",
+        "the replay stopped midway",
         browser.state()?["event"].as_u64() < Some(2_000_000),
     )?;
 
@@ -285,7 +292,7 @@ fn distant_link(browser: &Browser<'_>, server: &Server) -> Step {
     )?;
     browser.wait_ready()?;
     check(
-        "it reached the target",
+        "the replay reached the target",
         browser.state()?["event"].as_u64() >= Some(20_000),
     )?;
 
@@ -316,9 +323,7 @@ fn caption_link(browser: &Browser<'_>, server: &Server) -> Step {
     )?;
     browser.press(&["Right"])?;
     let event = "return document.querySelector('.say').innerText !== 'The network is back.'";
-    browser
-        .wait("the next event's own sentence", event)
-        .map(drop)
+    browser.wait("the next event's caption", event).map(drop)
 }
 
 fn dropped_trace(browser: &Browser<'_>, _: &Server) -> Step {

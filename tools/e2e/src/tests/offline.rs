@@ -55,7 +55,7 @@ impl Drop for Copy {
 /// be taken for the new one.
 fn visit(browser: &Browser<'_>, address: &str) -> Step {
     browser.go("about:blank")?;
-    browser.wait("an empty window", "return typeof raftworks === 'undefined'")?;
+    browser.wait("a blank page", "return typeof raftworks === 'undefined'")?;
     browser.go(address)?;
     browser.wait_ready()
 }
@@ -66,7 +66,7 @@ fn wait_kept(browser: &Browser<'_>) -> Step {
     browser.run("raftworks.pause()")?;
     browser
         .wait(
-            "the worker",
+            "the service worker to activate",
             "return navigator.serviceWorker.getRegistration().then(r => r?.active?.state === 'activated' && !r.waiting && !r.installing)",
         )
         .map(drop)
@@ -82,13 +82,17 @@ fn offline(browser: &Browser<'_>, server: &Server) -> Step {
         visit(browser, &address)?;
         browser.run("raftworks.pause(); raftworks.seekTime(700000)")?;
         equal(
-            "event",
+            "the simulation advances",
             browser.run("return raftworks.state().event > 50")?,
             true.into(),
         )?;
         let coloured =
             "return getComputedStyle(document.querySelector('.page')).display === 'grid'";
-        equal("its style", browser.run(coloured)?, true.into())?;
+        equal(
+            "the style sheet is applied",
+            browser.run(coloured)?,
+            true.into(),
+        )?;
     }
     // The lazy module is cached too, but not the book.
     browser.press(&["?"])?;
@@ -122,11 +126,19 @@ fn update(browser: &Browser<'_>, server: &Server) -> Step {
     visit(browser, &own.url("index.html"))?;
     browser.run("raftworks.pause()")?;
     let is_newer = "return 'newer' in document.getElementById('app').dataset";
-    equal("newer already", browser.run(is_newer)?, false.into())?;
+    equal(
+        "the update is active on the first visit",
+        browser.run(is_newer)?,
+        false.into(),
+    )?;
     let newer = "return caches.keys().then(names => names.length === 1 && names[0].startsWith('raftworks newer'))";
-    browser.wait("the new version, and the end of the old one", newer)?;
+    browser.wait("the new cache to replace the old one", newer)?;
     visit(browser, &own.url("index.html"))?;
-    equal("newer", browser.run(is_newer)?, true.into())?;
+    equal(
+        "the update is active on the next visit",
+        browser.run(is_newer)?,
+        true.into(),
+    )?;
     equal(
         "caches",
         browser.run(caches)?.as_array().map(Vec::len),
@@ -140,12 +152,20 @@ fn embed(browser: &Browser<'_>, server: &Server) -> Step {
     let address = own.url("embed.html?scenario=clean-election&autoplay=0");
     visit(browser, &address)?;
     let kept = "return Promise.all([navigator.serviceWorker.getRegistrations(), caches.keys()]).then(lists => lists.map(list => list.length))";
-    equal("kept", browser.run(kept)?, serde_json::json!([0, 0]))?;
+    equal(
+        "service workers and caches",
+        browser.run(kept)?,
+        serde_json::json!([0, 0]),
+    )?;
     // Where the page has been visited, its worker does not answer for the embed.
     visit(browser, &own.url("index.html"))?;
     wait_kept(browser)?;
     browser.run("return caches.keys().then(async names => { const cache = await caches.open(names[0]); await cache.put('style.css', new Response('body { display: none }', { headers: { 'Content-Type': 'text/css' } })); })")?;
     visit(browser, &address)?;
     let display = browser.run("return getComputedStyle(document.body).display")?;
-    equal("the style from the network", display, "block".into())
+    equal(
+        "the body's display (from the uncached style sheet)",
+        display,
+        "block".into(),
+    )
 }

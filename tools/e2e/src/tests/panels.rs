@@ -124,12 +124,12 @@ fn events(browser: &Browser<'_>, _: &Server) -> Step {
     let same = "const row = document.querySelector('[data-part=events] .now'); return row && +row.dataset.event + 1 === raftworks.state().event && row.querySelector('.event-says').innerText === document.querySelector('.say').innerText";
     browser.wait("the row at the playhead", same)?;
     browser.run("raftworks.seekTime(600000)")?;
-    browser.wait("the row at another moment", same)?;
+    browser.wait("the current row to follow a seek", same)?;
     let rows = "return [...document.querySelectorAll('[data-part=events] [data-event]')].map(e => +e.dataset.event)";
     let number = browser.run(rows)?[1].clone();
     browser.click(&format!("[data-event='{number}']"))?;
     browser.wait(
-        "that moment",
+        "the playhead to move to the clicked event",
         &format!("return raftworks.state().event === {number} + 1"),
     )?;
     let search = "[data-part=search]";
@@ -144,10 +144,10 @@ fn events(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-tab=logs]")?;
     browser.click("[data-tab=events]")?;
     let line = browser.wait(
-        "the line",
+        "the restored search query",
         "return document.querySelector('[data-part=search]')?.value",
     )?;
-    equal("the line", line, json!("kind:leader"))
+    equal("the restored search query", line, json!("kind:leader"))
 }
 
 /// A hundred thousand events and more: only those in sight are there, and no search blocks.
@@ -155,12 +155,12 @@ fn long_search(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("raftworks.open('servers 5\\nclient pause 0ms\\n'); raftworks.pause(); raftworks.seek(300000)")?;
     browser.click("[data-tab=events]")?;
     browser.wait(
-        "rows",
+        "a virtualized list of rows",
         "const n = document.querySelectorAll('[data-event]').length; return n > 3 && n < 60",
     )?;
     set(browser, "[data-part=search]", "nothing says this")?;
     browser.wait(
-        "its progress",
+        "search progress",
         "return /[1-9]\\d? % searched/.test(document.querySelector('.search-status').innerText)",
     )?;
     browser.click("[data-action=search-stop]")?;
@@ -176,24 +176,24 @@ fn long_search(browser: &Browser<'_>, _: &Server) -> Step {
 
 fn coming(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-tab=next]")?;
-    browser.wait("messages on their way", "if (document.querySelectorAll('[data-part=coming] [data-next=message]').length < 2) { raftworks.step(1); return false; } return true")?;
+    browser.wait("two messages in flight", "if (document.querySelectorAll('[data-part=coming] [data-next=message]').length < 2) { raftworks.step(1); return false; } return true")?;
     browser.settle()?;
     // Deliver the last one now: it comes first.
     let last = "const rows = [...document.querySelectorAll('[data-part=coming] [data-next=message]')]; const it = rows.at(-1); it.querySelector('[data-action=next-now]').id = 'chosen'; return it.querySelector('.next-says').innerText.replace(/:[^:]*$/, '')";
     let text = browser.run(last)?;
     browser.click("#chosen")?;
-    browser.wait("it comes first", &format!("return document.querySelector('[data-part=coming] li .next-says').innerText.startsWith({text})"))?;
-    browser.wait("a message", "if (!document.querySelector('[data-part=coming] [data-next=message]')) { raftworks.step(1); return false; } return true")?;
+    browser.wait("the chosen message to be first in the queue", &format!("return document.querySelector('[data-part=coming] li .next-says').innerText.startsWith({text})"))?;
+    browser.wait("a message in flight", "if (!document.querySelector('[data-part=coming] [data-next=message]')) { raftworks.step(1); return false; } return true")?;
     browser.settle()?;
     browser.click("[data-next=message] [data-action=next-hold]")?;
     browser.wait(
-        "it waits",
+        "the message to be held",
         "return raftworks.state().messages.some(m => m.held)",
     )?;
     browser.click("[data-next=message] [data-action=next-release]")?;
     browser
         .wait(
-            "it goes on",
+            "the message to be released",
             "return !raftworks.state().messages.some(m => m.held)",
         )
         .map(drop)
@@ -205,7 +205,7 @@ fn pointed(browser: &Browser<'_>, _: &Server) -> Step {
     browser.hover_at(x, y)?;
     browser.settle()?;
     equal(
-        "its server in the picture",
+        "the highlighted server in the cluster view",
         browser.run(lit)?,
         json!(["server-4"]),
     )?;
@@ -214,11 +214,7 @@ fn pointed(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("document.querySelector('[data-key=server-2]').focus()")?;
     browser.settle()?;
     let rows = "return [...document.querySelectorAll('.logs th.who[data-lit]')].map(it => it.innerText.slice(0, 2))";
-    equal(
-        "the row of a server in focus",
-        browser.run(rows)?,
-        json!(["S2"]),
-    )
+    equal("the highlighted log row", browser.run(rows)?, json!(["S2"]))
 }
 
 const CANVAS: &str = "[data-part=diagram] canvas";
@@ -236,7 +232,7 @@ fn redraws(browser: &Browser<'_>, what: &str, act: impl Fn() -> Step) -> Step {
 fn show_sequence(browser: &Browser<'_>) -> Step {
     browser.press(&["v"])?;
     browser.wait(
-        "the sequence",
+        "the sequence diagram",
         &format!("return document.querySelector('{CANVAS}')?.width > 100"),
     )?;
     browser.settle()
@@ -251,14 +247,20 @@ fn sequence(browser: &Browser<'_>, _: &Server) -> Step {
     }
     let (x, y) = browser.middle(CANVAS)?;
     let event = browser.state()?["event"].clone();
-    redraws(browser, "a drag", || browser.drag(&[(x, y), (x + 90.0, y)]))?;
-    equal("a drag is no click", &browser.state()?["event"], &event)?;
+    redraws(browser, "dragging redraws the diagram", || {
+        browser.drag(&[(x, y), (x + 90.0, y)])
+    })?;
+    equal(
+        "the current event after a drag",
+        &browser.state()?["event"],
+        &event,
+    )?;
     // The wheel belongs to the page, with Ctrl to the diagram.
     let wheel = format!(
         "const turn = ctrlKey => document.querySelector('{CANVAS}').dispatchEvent(new WheelEvent('wheel', {{ bubbles: true, cancelable: true, ctrlKey, deltaY: -240 }})); return [turn(false), turn(true)]"
     );
     equal(
-        "whose wheel it is",
+        "whether the wheel scrolls the page, without and with Ctrl",
         browser.run(&wheel)?,
         json!([true, false]),
     )?;
@@ -266,7 +268,7 @@ fn sequence(browser: &Browser<'_>, _: &Server) -> Step {
     browser.settle()?;
     browser.drag(&[(x - 150.0, y)])?;
     browser.wait(
-        "another moment",
+        "the playhead to move",
         &format!("return raftworks.state().event !== {event}"),
     )?;
     // What is selected here is selected everywhere.
@@ -281,7 +283,7 @@ fn sequence(browser: &Browser<'_>, _: &Server) -> Step {
     let texts = browser.run("return Promise.all(window.saved.map(b => b.text()))")?;
     let begins = |n: usize, with: &str| texts[n].as_str().is_some_and(|it| it.starts_with(with));
     check(
-        "a drawing, and a log",
+        "the exports are an SVG and a ShiViz log",
         begins(0, "<svg") && begins(1, "(?<event>"),
     )
 }
@@ -289,14 +291,14 @@ fn sequence(browser: &Browser<'_>, _: &Server) -> Step {
 fn sequence_by_touch(browser: &Browser<'_>, _: &Server) -> Step {
     show_sequence(browser)?;
     let (x, y) = browser.middle(CANVAS)?;
-    redraws(browser, "a pan by finger", || {
+    redraws(browser, "panning by touch redraws the diagram", || {
         browser.drag(&[(x, y), (x + 90.0, y)])
     })?;
     let event = browser.state()?["event"].clone();
     browser.drag(&[(x - 60.0, y)])?;
     browser
         .wait(
-            "another moment",
+            "the playhead to move",
             &format!("return raftworks.state().event !== {event}"),
         )
         .map(drop)
@@ -306,29 +308,32 @@ fn compared(browser: &Browser<'_>, _: &Server) -> Step {
     find(browser, "compare two branches")?;
     browser.click("[data-action=vary-pre-vote-on]")?;
     browser.wait(
-        "two pictures",
+        "two cluster views",
         "return document.querySelectorAll('[data-part=compare] .cluster .server').length === 10",
     )?;
     browser.wait(
-        "what differs",
+        "the list of differences",
         "return document.querySelector('[data-part=differences]').innerText.length > 20",
     )?;
     browser.click("[data-action=first-difference]")?;
     browser.wait(
-        "that moment",
+        "the playhead to move to the first difference",
         "const s = raftworks.state(); return s.time_us < 500000 && s.event > 0",
     )?;
     // One clock.
     browser.run("raftworks.speed(0.5); raftworks.play()")?;
-    browser.wait("time", "return raftworks.state().time_us > 700000")?;
+    browser.wait(
+        "playback to advance",
+        "return raftworks.state().time_us > 700000",
+    )?;
     browser.run("raftworks.pause()")?;
-    browser.wait("a leader there, too", "return document.querySelectorAll('[data-part=compare-there] .server path.body').length === 1").map(drop)
+    browser.wait("a leader in the other branch", "return document.querySelectorAll('[data-part=compare-there] .server path.body').length === 1").map(drop)
 }
 
 fn dials(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-key=link-1-2]")?;
     browser.wait(
-        "its menu",
+        "the link's menu",
         "return !!document.querySelector('[data-part=verbs]')",
     )?;
     browser.press(&["Enter"])?;
@@ -351,7 +356,7 @@ fn dials(browser: &Browser<'_>, _: &Server) -> Step {
     set(browser, "[data-setting=jitter]", "soon")?;
     browser
         .wait(
-            "why not",
+            "the validation error",
             "return !!document.querySelector('[data-part=inspector] [role=alert]')",
         )
         .map(drop)
@@ -379,7 +384,7 @@ fn members(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-action=leave-joint]")?;
     browser.run(on)?;
     browser.wait(
-        "the end of it",
+        "all servers to leave the joint configuration",
         "return raftworks.state().servers.every(s => s.configuration.outgoing.length === 0 && s.configuration.voters.length === 5)",
     )?;
     equal("violations", &browser.state()?["violations"], &json!([]))
@@ -422,7 +427,7 @@ fn requests(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     browser.run("raftworks.seekTime(raftworks.state().time_us + 500000)")?;
     browser.wait(
-        "the value everywhere",
+        "all servers to apply the write",
         "return raftworks.state().servers.every(s => s.state.colour === 'deep blue')",
     )?;
     browser.press(&["w"])?;
@@ -432,7 +437,7 @@ fn requests(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-action=send-write]")?;
     browser.run("raftworks.seekTime(raftworks.state().time_us + 500000)")?;
     equal(
-        "answered",
+        "completed requests",
         &browser.state()?["clients"][0]["completed"],
         &json!(2),
     )
@@ -465,18 +470,27 @@ fn gate(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-key=server-2] .body")?;
     browser.click("[data-part=verbs] button")?;
     says(browser, "[data-part=gate]", "Then nobody can write.")?;
-    equal("nothing happened", browser.run(up)?, 3.into())?;
+    equal(
+        "running servers before confirmation",
+        browser.run(up)?,
+        3.into(),
+    )?;
     let inside = "const [a, b] = ['.gate', '.picture'].map(it => document.querySelector(it).getBoundingClientRect()); return a.left >= b.left && a.right <= b.right && a.bottom <= b.bottom";
-    browser.wait("the question inside the picture", inside)?;
+    browser.wait("the confirmation to fit inside the cluster view", inside)?;
     browser.press(&["Escape"])?;
-    browser.wait("no question", "return !document.querySelector('.gate')")?;
+    browser.wait(
+        "the confirmation to close",
+        "return !document.querySelector('.gate')",
+    )?;
     browser.click("[data-part=verbs] button")?;
     browser.click("[data-does=safe-first]")?;
-    browser.wait("another one is back", &format!("{up} === 4"))?;
+    browser.wait("a server to restart", &format!("{up} === 4"))?;
     // Now one may fail: nothing is asked.
     browser.click("[data-key=server-3] .body")?;
     browser.click("[data-part=verbs] button")?;
-    browser.wait("it crashed", &format!("{up} === 3")).map(drop)
+    browser
+        .wait("the server to crash", &format!("{up} === 3"))
+        .map(drop)
 }
 
 /// The same run fails without the rule, and holds with it.
@@ -492,7 +506,7 @@ fn rule(browser: &Browser<'_>, _: &Server) -> Step {
     says(browser, ".words", "See it in your own cluster")?;
     browser.click("[data-does=another-way]")?;
     let found = "return document.body.innerText.includes('Found in your own cluster')";
-    browser.wait("a run of the reader's own cluster", found)?;
+    browser.wait("a counterexample in the user's cluster", found)?;
     browser.click("[data-does=put-back]")?;
     there("with-the-rule")?;
     // Without the rule, two servers lead by then.
@@ -500,7 +514,7 @@ fn rule(browser: &Browser<'_>, _: &Server) -> Step {
     browser.settle()?;
     let harm =
         browser.run("return !!document.querySelector('.chip.is-bad, [data-part=broken]')")?;
-    equal("harm with the rule", harm, json!(false))?;
+    equal("a violation with the rule enabled", harm, json!(false))?;
     browser.click("[data-does=take-again]")?;
     there("broken")?;
     browser.click("[data-does=put-back]")?;

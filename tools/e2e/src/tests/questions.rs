@@ -42,7 +42,7 @@ fn play(browser: &Browser<'_>) -> Step {
 fn by_mouse(browser: &Browser<'_>, _: &Server) -> Step {
     play(browser)?;
     equal(
-        "what is asked",
+        "the question",
         browser.text(".say")?,
         "Will it lead?".to_owned(),
     )?;
@@ -58,9 +58,13 @@ fn by_mouse(browser: &Browser<'_>, _: &Server) -> Step {
             "\u{2713} Until it crashes the right one"
         ]),
     )?;
-    equal("the run waits", &browser.state()?["event"], &event)?;
+    equal(
+        "the current event after answering",
+        &browser.state()?["event"],
+        &event,
+    )?;
     browser.click("[data-action=go-on]")?;
-    browser.wait("it goes on", "return raftworks.state().caption === 'It crashed.' && !document.querySelector('[data-part=question]')")?;
+    browser.wait("playback to continue", "return raftworks.state().caption === 'It crashed.' && !document.querySelector('[data-part=question]')")?;
     // The same events, whether somebody answered or not.
     browser.run("raftworks.pause(); raftworks.seekTime(3000000)")?;
     let digest = browser.run("return raftworks.digest()")?;
@@ -73,19 +77,19 @@ fn by_mouse(browser: &Browser<'_>, _: &Server) -> Step {
 fn by_keyboard(browser: &Browser<'_>, _: &Server) -> Step {
     play(browser)?;
     browser.wait(
-        "the first choice has the focus",
+        "the first choice to get focus",
         "return document.activeElement?.dataset.choice === '0'",
     )?;
     browser.press(&["Tab", "Enter"])?;
     browser.wait("the verdict", "const v = document.querySelector('[data-part=verdict]'); return v?.innerText.startsWith('Right.') && v.parentElement.getAttribute('role') === 'status'")?;
     browser.wait(
-        "to go on has the focus",
+        "the continue button to get focus",
         "return document.activeElement?.dataset.action === 'go-on'",
     )?;
     browser.press(&["Enter"])?;
     browser
         .wait(
-            "it goes on",
+            "playback to continue",
             "return raftworks.state().caption === 'It crashed.'",
         )
         .map(drop)
@@ -99,7 +103,7 @@ fn embed(browser: &Browser<'_>, _: &Server) -> Step {
         "return document.querySelector('[data-part=verdict]')?.innerText",
     )?;
     check(
-        "it is right",
+        "the answer is marked correct",
         said.as_str().is_some_and(|said| said.starts_with("Right.")),
     )
 }

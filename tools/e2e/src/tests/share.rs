@@ -29,7 +29,7 @@ fn link(browser: &Browser<'_>, server: &Server) -> Step {
     browser.run("raftworks.pause(); raftworks.seekTime(600000)")?;
     for action in ["crash follower", "cut 1 -> 3", "write a=b to 4"] {
         equal(
-            "accepted",
+            "the action's error",
             browser.run(&format!("return raftworks.act('{action}')"))?,
             Value::Null,
         )?;
@@ -69,7 +69,11 @@ fn link(browser: &Browser<'_>, server: &Server) -> Step {
         for name in ["event", "time_us", "servers", "messages", "cut", "clients"] {
             equal(name, &there[name], &state[name])?;
         }
-        equal("opens paused", &there["playing"], &false.into())?;
+        equal(
+            "playing after opening the link",
+            &there["playing"],
+            &false.into(),
+        )?;
     }
     Ok(())
 }
@@ -103,7 +107,7 @@ fn bad_link(browser: &Browser<'_>, _: &Server) -> Step {
     ))?;
     browser
         .wait(
-            "the size",
+            "the size limit error",
             "return document.querySelector('[data-part=notice]')?.innerText.includes('bytes')",
         )
         .map(drop)
@@ -112,28 +116,28 @@ fn bad_link(browser: &Browser<'_>, _: &Server) -> Step {
 /// A room is shown around the cluster that newcomers see, or the one that is there.
 fn room(browser: &Browser<'_>, _: &Server) -> Step {
     let quorums = "return !!document.querySelector('[data-part=lab] .outages li')";
-    browser.wait("the laboratory", quorums)?;
+    browser.wait("the lab", quorums)?;
     browser.run("raftworks.pause()")?;
     let digest = browser.run("return raftworks.digest()")?;
     browser.run("location.hash = 'room=break-it'")?;
     let rules = "return !!document.querySelector('[data-part=rules] [data-rule]')";
     browser.wait("the rules", rules)?;
     let now = browser.run("return raftworks.digest()")?;
-    equal("the same cluster", now, digest.clone())?;
+    equal("the digest after switching tabs", now, digest.clone())?;
     browser.press(&["f"])?;
     let address = "return location.hash.includes('lecture=1') && location.href";
-    let address = browser.wait("the address of a lecture", address)?;
+    let address = browser.wait("the presentation mode URL", address)?;
     browser.go("about:blank")?;
     browser.go(address.as_str().unwrap_or_default())?;
     let lecture = "return !!document.querySelector('.player.lecture') && raftworks.digest()";
     equal(
-        "the same moment",
-        browser.wait("the lecture", lecture)?,
+        "the digest in presentation mode",
+        browser.wait("presentation mode", lecture)?,
         digest,
     )?;
     browser.run("location.hash = 'room=explore'")?;
     let ended = "return !!document.querySelector('.player.explore:not(.lecture)')";
-    browser.wait("its end", ended).map(drop)
+    browser.wait("presentation mode to end", ended).map(drop)
 }
 
 fn panic(browser: &Browser<'_>, _: &Server) -> Step {
@@ -143,12 +147,12 @@ fn panic(browser: &Browser<'_>, _: &Server) -> Step {
     let digest = browser.run("return raftworks.digest()")?;
     browser.run("try { raftworks.panic() } catch {}")?;
     browser.wait(
-        "the guard",
+        "the panic screen",
         "return document.querySelector('.guard')?.innerText.includes('a panic on purpose')",
     )?;
     let reported = browser.errors()?;
     check(
-        "nothing but the panic is on the console",
+        "the console reports only the panic",
         reported
             .iter()
             .all(|line| line.contains("panic") || line.contains("unreachable")),
@@ -158,14 +162,14 @@ fn panic(browser: &Browser<'_>, _: &Server) -> Step {
     equal("digest", browser.run("return raftworks.digest()")?, digest)?;
     equal("event", &browser.state()?["event"], &before["event"])?;
     equal(
-        "guard",
+        "the panic screen after recovery",
         browser.run("return document.querySelector('.guard')")?,
         Value::Null,
     )?;
     browser.press(&["Right"])?;
     browser
         .wait(
-            "life goes on",
+            "stepping to work after recovery",
             &format!("return raftworks.state().event > {}", before["event"]),
         )
         .map(drop)

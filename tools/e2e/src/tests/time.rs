@@ -51,20 +51,20 @@ pub(super) const TESTS: &[Test] = &[
 const MOST_CONTROLS: u64 = 16;
 
 fn first(browser: &Browser<'_>, _: &Server) -> Step {
-    browser.wait("time that passes", "return raftworks.state().playing")?;
+    browser.wait("playback to start", "return raftworks.state().playing")?;
     browser.wait(
-        "a sentence",
+        "a caption",
         "return document.querySelector('.say').innerText.length > 10",
     )?;
     let seen = "const seen = it => it.checkVisibility({ visibilityProperty: true }) && it.getClientRects().length; const { width, height } = document.querySelector('.picture').getBoundingClientRect(); return [[...document.querySelectorAll('button, summary, a[href], input, select, [role=slider]')].filter(seen).length, width * height / innerWidth / innerHeight]";
     let seen = browser.run(seen)?;
     let (controls, part) = (seen[0].as_u64(), seen[1].as_f64());
     check(
-        &format!("{controls:?} controls, at most {MOST_CONTROLS}"),
+        &format!("at most {MOST_CONTROLS} controls are visible (found {controls:?})"),
         controls <= Some(MOST_CONTROLS),
     )?;
     check(
-        &format!("the picture has {part:?} of the screen, at least half"),
+        &format!("the cluster view covers at least half of the screen (found {part:?})"),
         part >= Some(0.5),
     )
 }
@@ -84,14 +84,14 @@ return new Promise(done => { const look = () => {
 fn read(browser: &Browser<'_>, _: &Server) -> Step {
     let stood = browser.run(STOOD)?;
     let stood = stood.as_array().cloned().unwrap_or_default();
-    check("there were sentences", !stood.is_empty())?;
+    check("captions were shown", !stood.is_empty())?;
     for sentence in &stood {
         let text = sentence[0].as_str().unwrap_or_default();
         let words = text.split_whitespace().count();
         let needs_ms = 1_000.0 + 250.0 * words as f64;
         let stood_ms = sentence[1].as_f64().unwrap_or_default();
         check(
-            &format!("“{text}” stood for {stood_ms:.0} ms, and takes {needs_ms:.0}"),
+            &format!("“{text}” is shown for {needs_ms:.0} ms (found {stood_ms:.0} ms)"),
             stood_ms > 0.95 * needs_ms,
         )?;
     }
@@ -106,9 +106,9 @@ fn moves(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-does=forward]")?;
     browser.wait("the next event", &is_at(event + 1))?;
     browser.settle()?;
-    check("the sentence follows", browser.text(".say")? != said)?;
+    check("the caption changes", browser.text(".say")? != said)?;
     browser.click("[data-does=back]")?;
-    browser.wait("the event before", &is_at(event))?;
+    browser.wait("the previous event", &is_at(event))?;
     equal("digest", browser.run("return raftworks.digest()")?, digest)?;
     // The bar scrubs live.
     let (x, y) = browser.middle("[data-part=bar]")?;
@@ -120,10 +120,10 @@ fn moves(browser: &Browser<'_>, _: &Server) -> Step {
         number(1) * 0.1,
         number(1) * 0.02
     );
-    browser.wait("a tenth of the bar", &near)?;
+    browser.wait("the playhead to reach 10% of the timeline", &near)?;
     // A name on it is an event.
     let named = "const b = [...document.querySelectorAll('.bar .beat-n')].find(b => b.textContent === 'crash'); const r = b.getBoundingClientRect(); return [r.left + r.width / 2, r.top + r.height / 2]";
-    let named = browser.wait("the crash on the bar", named)?;
+    let named = browser.wait("the crash marker on the timeline", named)?;
     let at = |n: usize| named[n].as_f64().unwrap_or_default();
     browser.drag(&[(at(0), at(1))])?;
     browser
@@ -141,19 +141,21 @@ fn undo(browser: &Browser<'_>, _: &Server) -> Step {
     browser.wait("the crash", &crashed(true))?;
     browser.run("raftworks.seekTime(1200000)")?;
     browser.press(&["u"])?;
-    browser.wait("the moment before it", &crashed(false))?;
+    browser.wait("the crash to be undone", &crashed(false))?;
     browser.run("raftworks.seekTime(1200000)")?;
-    browser.wait("it does not come again", &crashed(false))?;
+    browser.wait("the server to stay up after seeking", &crashed(false))?;
     browser.wait(
-        "the address",
+        "the URL to update",
         "return location.hash.includes('time=1200000') && !location.hash.includes('crash+2')",
     )?;
     browser.run("window.isOld = true; location.reload()")?;
-    browser.wait("the page anew", "return !window.isOld")?;
+    browser.wait("the page to reload", "return !window.isOld")?;
     browser.wait_ready()?;
     browser.settle()?;
     browser.press(&["Shift+U"])?;
-    browser.wait("it is put back", &crashed(true)).map(drop)
+    browser
+        .wait("the crash to be redone", &crashed(true))
+        .map(drop)
 }
 
 fn idle(browser: &Browser<'_>, _: &Server) -> Step {
@@ -167,7 +169,7 @@ fn idle(browser: &Browser<'_>, _: &Server) -> Step {
 fn folder(browser: &Browser<'_>, _: &Server) -> Step {
     let link = browser.run("return raftworks.link()")?;
     check(
-        "links stay in the folder",
+        "links include the subdirectory",
         link.as_str().is_some_and(|link| link.contains(SUB_FOLDER)),
     )
 }
@@ -183,5 +185,9 @@ fn calm(browser: &Browser<'_>, _: &Server) -> Step {
     let start = browser.run(place)?;
     browser.run("raftworks.seekTime(raftworks.state().time_us + 500)")?;
     browser.settle()?;
-    equal("the place a little later", browser.run(place)?, start)
+    equal(
+        "the message's position after a short seek",
+        browser.run(place)?,
+        start,
+    )
 }

@@ -41,7 +41,7 @@ pub(super) const TESTS: &[Test] = &[
         cancelled,
     )),
     Test {
-        not_in: &[(Kind::Webkit, "its driver does not fill a field for files")],
+        not_in: &[(Kind::Webkit, "the driver does not support file inputs")],
         ..test(
             "a_trace_file_can_be_selected_or_dropped",
             "index.html",
@@ -104,18 +104,18 @@ fn saved(browser: &Browser<'_>) -> Step<String> {
     )?;
     browser.click("[data-action=run-as-trace]")?;
     browser.wait(
-        "it is told",
+        "the status message",
         "return document.querySelector('[data-part=trace-status]')?.innerText.includes('Saved')",
     )?;
     equal(
-        "its name",
+        "the file name",
         browser.run("return window.saved")?,
         "raftworks-trace.jsonl".into(),
     )?;
-    let text = browser.wait("the text", "return window.savedText")?;
+    let text = browser.wait("the exported trace", "return window.savedText")?;
     text.as_str()
         .map(str::to_owned)
-        .ok_or_else(|| "no text".into())
+        .ok_or_else(|| "the exported trace is not a string".into())
 }
 
 const OUTCOME: &str = "document.querySelector('[data-part=trace-outcome]')?.innerText";
@@ -127,33 +127,36 @@ fn round_trip(browser: &Browser<'_>, _: &Server) -> Step {
     let text = saved(browser)?;
     let lines: Vec<&str> = text.lines().collect();
     check(
-        "a header, events, an end",
+        "the trace has a header and events",
         lines.len() > 30 && lines[0].contains("\"trace\":\"raftworks\""),
     )?;
-    check("what the reader did", lines[0].contains("crash 2"))?;
+    check(
+        "the header records the user's action",
+        lines[0].contains("crash 2"),
+    )?;
     browser.press(&["Escape"])?;
     browser.run("raftworks.open('servers 3\\n')")?;
     open(browser)?;
     choose(browser, &text)?;
     browser.wait(
-        "all are the same",
+        "all events to match",
         &format!(
             "return {OUTCOME}?.includes('all {} events are the same')",
             lines.len() - 2
         ),
     )?;
     check(
-        "the run is played",
+        "the trace's scenario is loaded",
         browser.run("return raftworks.state().scenario")? == "leader-crash",
     )?;
     equal(
-        "the moment",
+        "the digest and current event",
         browser.run("return [raftworks.digest(), raftworks.state().event]")?,
         before,
     )?;
     let held =
         browser.run("return document.querySelectorAll('[data-part=claims] .holds').length")?;
-    check("claims are judged", held.as_u64() > Some(5))?;
+    check("the properties are checked", held.as_u64() > Some(5))?;
     // Another one can be opened, and the link of the run is as of any other.
     another(browser)
 }
@@ -169,18 +172,18 @@ fn differs(browser: &Browser<'_>, _: &Server) -> Step {
     choose(browser, &lines.join("\n"))?;
     let line = format!("Line {} differs, after {} events", odd + 1, odd - 1);
     browser.wait(
-        "the line",
+        "the first differing line",
         &format!("const t = {OUTCOME}; return t?.includes('{line}') && t.includes('time_us is 9')"),
     )?;
     check(
-        "what it says itself can be seen",
+        "the trace's own observations are shown",
         browser.run(
             "return !!document.querySelector('[data-part=trace-says] [data-part=observed]')",
         )? == true,
     )?;
     browser.click("[data-action=trace-moment]")?;
     browser.wait(
-        "the moment",
+        "the playhead to move to the first difference",
         &format!(
             "return !document.querySelector('dialog').open && raftworks.state().event === {odd}"
         ),
@@ -194,7 +197,7 @@ fn differs(browser: &Browser<'_>, _: &Server) -> Step {
     choose(browser, cut)?;
     browser
         .wait(
-            "why",
+            "the truncation error",
             &format!("return {OUTCOME}?.includes('breaks off before its end')"),
         )
         .map(drop)
@@ -222,7 +225,7 @@ fn by_keyboard(browser: &Browser<'_>, _: &Server) -> Step {
     let digest = browser.run("return raftworks.digest()")?;
     paste(browser, TWO_LEADERS)?;
     browser.wait(
-        "it is shown",
+        "the trace to be displayed",
         &format!("return {HERE}?.includes('observation 1 of 6')"),
     )?;
     let rows = "return [...document.querySelectorAll('[data-told]')].map(r => [r.dataset.told, r.querySelector('.term').textContent, r.querySelector('.role-letter').textContent])";
@@ -233,7 +236,7 @@ fn by_keyboard(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     browser.press(&["Right"])?;
     browser.wait(
-        "the next line",
+        "the next observation",
         &format!(
             "return {HERE}?.includes('observation 2 of 6') && {HERE}.includes('is a candidate')"
         ),
@@ -250,54 +253,65 @@ fn by_keyboard(browser: &Browser<'_>, _: &Server) -> Step {
     equal("the logs", browser.run(cells)?, json!(["1", "???"]))?;
     browser.press(&["Home"])?;
     browser.wait(
-        "the first",
+        "the first observation",
         &format!("return {HERE}?.includes('observation 1 of 6')"),
     )?;
     browser.press(&["End"])?;
     browser.wait(
-        "the last",
+        "the last observation",
         &format!("return {HERE}?.includes('observation 6 of 6')"),
     )?;
     browser.click("[data-claim=\"Election Safety\"] [data-line=\"5\"]")?;
     browser.wait(
-        "the line of the claim",
+        "the observation that violates the property",
         &format!("return {HERE}?.includes('observation 5 of 6')"),
     )?;
     browser.click("[data-part=observed] [role=option][data-line=\"3\"]")?;
     browser.wait(
-        "a line that is clicked",
+        "the clicked observation",
         &format!("return {HERE}?.includes('observation 3 of 6')"),
     )?;
     let verdicts = browser.run("return ['One Vote per Term', 'State Machine Safety'].map(c => document.querySelector(`[data-claim='${c}']`).className)")?;
-    equal("other claims", verdicts, json!(["holds", "quiet"]))?;
-    equal("the run", browser.run("return raftworks.digest()")?, digest)?;
+    equal(
+        "the results of other properties",
+        verdicts,
+        json!(["holds", "quiet"]),
+    )?;
+    equal(
+        "the digest",
+        browser.run("return raftworks.digest()")?,
+        digest,
+    )?;
     // It is still there after the dialog was closed.
     browser.press(&["Escape"])?;
     open(browser)?;
     browser
-        .wait("it is kept", &format!("return {HERE}?.includes('of 6')"))
+        .wait(
+            "the trace to be restored",
+            &format!("return {HERE}?.includes('of 6')"),
+        )
         .map(drop)
 }
 
 fn etcd(browser: &Browser<'_>, _: &Server) -> Step {
     open(browser)?;
     paste(browser, ETCD)?;
-    browser.wait("it is shown", "return document.querySelector('[data-part=observed]')?.innerText.includes('A trace of etcd/raft, 4 observations')")?;
+    browser.wait("the trace to be displayed", "return document.querySelector('[data-part=observed]')?.innerText.includes('A trace of etcd/raft, 4 observations')")?;
     browser.click("[data-action=told-next]")?;
     browser.click("[data-action=told-next]")?;
     browser.wait(
-        "its own words",
+        "the etcd event name",
         &format!("return {HERE}?.includes('SendRequestVoteRequest MsgVote 1 → 2')"),
     )?;
     browser.run("const s = document.querySelector('[data-part=told-playhead]'); s.value = 3; s.dispatchEvent(new InputEvent('input', {bubbles: true}))")?;
     browser.wait(
-        "the slider",
+        "the observation at the slider's position",
         &format!("return {HERE}?.includes('BecomeLeader')"),
     )?;
     let missing =
         browser.run("return document.querySelector(\"[data-claim='Log Matching']\").innerText")?;
     check(
-        "what is missing",
+        "Log Matching is reported as unchecked",
         missing
             .as_str()
             .is_some_and(|text| text.contains("not judged")),
@@ -334,7 +348,11 @@ fn garbage(browser: &Browser<'_>, _: &Server) -> Step {
         );
         browser.wait(why, &told)?;
     }
-    equal("the run", browser.run("return raftworks.digest()")?, digest)
+    equal(
+        "the digest",
+        browser.run("return raftworks.digest()")?,
+        digest,
+    )
 }
 
 fn cancelled(browser: &Browser<'_>, _: &Server) -> Step {
@@ -343,12 +361,16 @@ fn cancelled(browser: &Browser<'_>, _: &Server) -> Step {
     open(browser)?;
     let line = "{\"server\": 1, \"term\": 1, \"last_index\": 1}\n";
     browser.run_with("const t = new DataTransfer(); t.items.add(new File([arguments[0].repeat(199000)], 'a.jsonl')); const i = document.querySelector('[data-part=trace-file]'); i.files = t.files; i.dispatchEvent(new Event('change', {bubbles: true})); return new Promise(done => { const look = () => { const b = document.querySelector('[data-action=cancel-trace]'); if (b) { b.click(); done(); } else setTimeout(look, 1); }; look(); })", &json!([line]))?;
-    browser.wait("it is told", "return document.querySelector('[data-part=trace-status]')?.innerText.startsWith('Cancelled')")?;
-    equal("the run", browser.run("return raftworks.digest()")?, digest)?;
+    browser.wait("the status message", "return document.querySelector('[data-part=trace-status]')?.innerText.startsWith('Cancelled')")?;
+    equal(
+        "the digest",
+        browser.run("return raftworks.digest()")?,
+        digest,
+    )?;
     // More than can be shown is refused with what can do it.
     choose(browser, &line.repeat(200_001))?;
     browser
-        .wait("why not", "return document.querySelector('[data-part=trace-error]')?.innerText.includes('more than 200000 observations')")
+        .wait("the size limit error", "return document.querySelector('[data-part=trace-error]')?.innerText.includes('more than 200000 observations')")
         .map(drop)
 }
 
@@ -358,21 +380,28 @@ fn files(browser: &Browser<'_>, _: &Server) -> Step {
     let path = std::env::temp_dir().join(name);
     std::fs::write(&path, TWO_LEADERS).map_err(|error| error.to_string())?;
     let chosen = browser.choose_file("[data-part=trace-file]", &path);
-    let shown = chosen
-        .and_then(|()| browser.wait("it is shown", &format!("return {HERE}?.includes('of 6')")));
+    let shown = chosen.and_then(|()| {
+        browser.wait(
+            "the trace to be displayed",
+            &format!("return {HERE}?.includes('of 6')"),
+        )
+    });
     let removed = std::fs::remove_file(&path);
     shown?;
     removed.map_err(|error| error.to_string())?;
     // Dropped anywhere on the page.
     browser.press(&["Escape"])?;
-    browser.wait("it closes", "return !document.querySelector('dialog').open")?;
+    browser.wait(
+        "the dialog to close",
+        "return !document.querySelector('dialog').open",
+    )?;
     let dropped = browser.run_with("const t = new DataTransfer(); t.items.add(new File([arguments[0]], 'b.jsonl')); const over = new DragEvent('dragover', {bubbles: true, cancelable: true, dataTransfer: t}); const e = new DragEvent('drop', {bubbles: true, cancelable: true, dataTransfer: t}); document.body.dispatchEvent(over); document.body.dispatchEvent(e); return [over.defaultPrevented, e.defaultPrevented]", &json!([ETCD]))?;
     equal(
-        "the browser leaves it to the page",
+        "defaultPrevented of dragover and drop",
         dropped,
         json!([true, true]),
     )?;
     browser
-        .wait("it is shown", "return document.querySelector('dialog[open] [data-part=observed]')?.innerText.includes('etcd/raft')")
+        .wait("the trace to be displayed", "return document.querySelector('dialog[open] [data-part=observed]')?.innerText.includes('etcd/raft')")
         .map(drop)
 }

@@ -103,65 +103,65 @@ const WAYS: &[Way] = &[
     way("Break it", &["[data-room=break-it]"], &["/", ">break it"], "!!document.querySelector('[data-part=rules] [data-rule]')").moving(),
     way("Labs", &["[data-room=labs]"], &["/", ">how many may fail"], "!!document.querySelector('[data-part=lab] .outages li')").moving(),
     // What is played.
-    way("the contents", &[TITLE, "[data-does^='All chapters']"], &["/", ">contents"], "!!document.querySelector('dialog[open] [data-scenario=figure-7]')"),
-    way("the same run again", &[TITLE, "[data-does='Same run again']"], &["r"], "raftworks.state().event < before.event && raftworks.state().seed === '11'"),
-    way("other timing", &[TITLE, "[data-does='Other timing']"], &["Shift+R"], "raftworks.state().seed !== '11'"),
-    way("the text", &[TITLE, "[data-does='Edit the text']"], &["e"], "!!document.querySelector('dialog[open] [data-part=scenario-text]')?.value"),
-    way("anything by its name", &[FIND, ">crash 1"], &["/", ">crash 1"], "!raftworks.state().servers[0].up"),
-    way("a chapter by a symptom", &[FIND, ">split brain"], &["/", ">split brain"], "!!document.querySelector('.player.learn')").moving(),
+    way("the table of contents", &[TITLE, "[data-does^='All chapters']"], &["/", ">contents"], "!!document.querySelector('dialog[open] [data-scenario=figure-7]')"),
+    way("restart with the same seed", &[TITLE, "[data-does='Same run again']"], &["r"], "raftworks.state().event < before.event && raftworks.state().seed === '11'"),
+    way("restart with a new seed", &[TITLE, "[data-does='Other timing']"], &["Shift+R"], "raftworks.state().seed !== '11'"),
+    way("the scenario editor", &[TITLE, "[data-does='Edit the text']"], &["e"], "!!document.querySelector('dialog[open] [data-part=scenario-text]')?.value"),
+    way("run an action from the search", &[FIND, ">crash 1"], &["/", ">crash 1"], "!raftworks.state().servers[0].up"),
+    way("find a chapter by keyword", &[FIND, ">split brain"], &["/", ">split brain"], "!!document.querySelector('.player.learn')").moving(),
     // More.
-    way("another theme", &[MORE, "[data-does='Light or dark']"], &["/", ">light or dark"], "!!document.documentElement.dataset.theme"),
-    way("another language", &[MORE, "[data-does=Deutsch]"], &["/", ">deutsch"], "document.documentElement.lang === 'de'"),
-    way("help, with all shapes", &[MORE, "[data-does='Keys and shapes']"], &["?"], "document.querySelectorAll('dialog[open] .legend li').length > 10"),
-    way("a lecture", &[MORE, "[data-does='Lecture: for a wall']"], &["f"], "!!document.querySelector('.player.lecture')").moving(),
-    way("traces", &[MORE, "[data-does='Open or save a trace']"], &["/", ">open or save a trace"], "!!document.querySelector('dialog[open] [data-part=trace-text]')"),
-    way("the picture as a file", &[MORE, "[data-does='Save the picture as SVG']"], &["/", ">svg"], "window.saved?.includes('raftworks.svg')"),
-    way("the picture as pixels", &[MORE, "[data-does='Save the picture as PNG']"], &["/", ">png"], "window.saved?.includes('raftworks.png')"),
-    way("the logs as a file", &[FIND, ">logs as svg"], &["/", ">logs as svg"], "window.saved?.includes('raftworks.svg')"),
-    way("a link to this moment", &["[data-does=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[FIND, ">share"]),
+    way("switch the theme", &[MORE, "[data-does='Light or dark']"], &["/", ">light or dark"], "!!document.documentElement.dataset.theme"),
+    way("switch the language", &[MORE, "[data-does=Deutsch]"], &["/", ">deutsch"], "document.documentElement.lang === 'de'"),
+    way("the help and legend", &[MORE, "[data-does='Keys and shapes']"], &["?"], "document.querySelectorAll('dialog[open] .legend li').length > 10"),
+    way("presentation mode", &[MORE, "[data-does='Lecture: for a wall']"], &["f"], "!!document.querySelector('.player.lecture')").moving(),
+    way("the trace dialog", &[MORE, "[data-does='Open or save a trace']"], &["/", ">open or save a trace"], "!!document.querySelector('dialog[open] [data-part=trace-text]')"),
+    way("export the cluster view as SVG", &[MORE, "[data-does='Save the picture as SVG']"], &["/", ">svg"], "window.saved?.includes('raftworks.svg')"),
+    way("export the cluster view as PNG", &[MORE, "[data-does='Save the picture as PNG']"], &["/", ">png"], "window.saved?.includes('raftworks.png')"),
+    way("export the logs as SVG", &[FIND, ">logs as svg"], &["/", ">logs as svg"], "window.saved?.includes('raftworks.svg')"),
+    way("share a link to the current state", &["[data-does=share]"], &["s"], "document.querySelector('dialog[open] [data-part=link]')?.value.includes(`at=${before.event}`)").on_a_phone(&[FIND, ">share"]),
     // How it is drawn.
-    way("the sequence", &["[data-projection=Sequence]"], &["v"], "!!document.querySelector('[data-part=diagram] canvas')").on_a_phone(&[FIND, ">sequence"]).moving(),
-    way("a comparison", &[FIND, ">compare"], &["/", ">compare"], "!!document.querySelector('[data-part=compare]')").moving(),
+    way("the sequence diagram", &["[data-projection=Sequence]"], &["v"], "!!document.querySelector('[data-part=diagram] canvas')").on_a_phone(&[FIND, ">sequence"]).moving(),
+    way("compare two branches", &[FIND, ">compare"], &["/", ">compare"], "!!document.querySelector('[data-part=compare]')").moving(),
     // What is read of it.
     way("events", &["[data-tab=events]"], &["/", ">events"], "!!document.querySelector('[data-part=events] .now')").on_a_phone(&[PANELS, "[data-tab=events]"]),
     way("values", &["[data-tab=values]"], &["/", ">values"], "!!document.querySelector('[data-part=state]')").on_a_phone(&[PANELS, "[data-tab=values]"]),
     way("requests", &["[data-tab=requests]"], &["/", ">requests"], "!!document.querySelector('[data-part=operations] canvas')").on_a_phone(&[PANELS, "[data-tab=requests]"]),
-    way("what comes next", &["[data-tab=next]"], &["/", ">what comes next"], "!!document.querySelector('[data-part=coming] li')").on_a_phone(&[PANELS, "[data-tab=next]"]),
+    way("pending events", &["[data-tab=next]"], &["/", ">what comes next"], "!!document.querySelector('[data-part=coming] li')").on_a_phone(&[PANELS, "[data-tab=next]"]),
     way("metrics", &["[data-tab=metrics]"], &["/", ">metrics"], "!!document.querySelector('[data-part=metrics]')").on_a_phone(&[PANELS, "[data-tab=metrics]"]),
-    way("all properties, and verdicts on the run", &["[data-does=properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds') && !!document.querySelector('[data-part=linearizability]')").on_a_phone(&[FIND, ">properties"]),
-    way("why", &["[data-question] button"], &["/", ">why did this"], "!!document.querySelector('[data-part=answer] li')").on_a_phone(&[PANELS, "[data-question] button"]),
+    way("properties and check results", &["[data-does=properties]"], &["/", ">properties"], "!!document.querySelector('.properties li.holds') && !!document.querySelector('[data-part=linearizability]')").on_a_phone(&[FIND, ">properties"]),
+    way("explain an event", &["[data-question] button"], &["/", ">why did this"], "!!document.querySelector('[data-part=answer] li')").on_a_phone(&[PANELS, "[data-question] button"]),
     // The reader's own requests.
-    way("a write", &["[data-does=write]"], &["/", ">write x = 9"], "!!raftworks.state().clients[0].waiting_for"),
-    way("any request", &[YOU, "[data-does='Write something']"], &["w"], "!!document.querySelector('form[data-part=write] select')").on_a_phone(&[FIND, ">write something"]),
+    way("send a write", &["[data-does=write]"], &["/", ">write x = 9"], "!!raftworks.state().clients[0].waiting_for"),
+    way("the request form", &[YOU, "[data-does='Write something']"], &["w"], "!!document.querySelector('form[data-part=write] select')").on_a_phone(&[FIND, ">write something"]),
     // A server.
-    way("a crash", &[SERVER, "[data-does=Crash]"], &["2", "c"], "!raftworks.state().servers[1].up"),
-    way("a restart", &[CRASHED, "[data-does=Restart]"], &["3", "c"], "raftworks.state().servers[2].up"),
-    way("a lost disk", &[CRASHED, "[data-does='Lose its disk']"], &["/", ">lose its disk"], "raftworks.link().includes('wipe+3')"),
-    way("a pause", &[SERVER, "[data-does=Pause]"], &["2", "p"], "raftworks.state().servers[1].paused"),
-    way("a server alone", &[SERVER, "[data-does='Cut off']"], &["2", "i"], "raftworks.state().cut.length === 8"),
-    way("an election", &[SERVER, "[data-does='Start an election']"], &["2", "t"], "raftworks.state().servers[1].term === 3").on_a_phone(&[FIND, ">election: server 2"]),
-    way("its disk, clock and membership", &[SERVER, "[data-does=More]"], &["2", "Enter"], "!!document.querySelector('[data-group=disk]') && !!document.querySelector('[data-group=clock]')"),
+    way("crash a server", &[SERVER, "[data-does=Crash]"], &["2", "c"], "!raftworks.state().servers[1].up"),
+    way("restart a server", &[CRASHED, "[data-does=Restart]"], &["3", "c"], "raftworks.state().servers[2].up"),
+    way("wipe a disk", &[CRASHED, "[data-does='Lose its disk']"], &["/", ">lose its disk"], "raftworks.link().includes('wipe+3')"),
+    way("pause a server", &[SERVER, "[data-does=Pause]"], &["2", "p"], "raftworks.state().servers[1].paused"),
+    way("isolate a server", &[SERVER, "[data-does='Cut off']"], &["2", "i"], "raftworks.state().cut.length === 8"),
+    way("start an election", &[SERVER, "[data-does='Start an election']"], &["2", "t"], "raftworks.state().servers[1].term === 3").on_a_phone(&[FIND, ">election: server 2"]),
+    way("a server's disk and clock settings", &[SERVER, "[data-does=More]"], &["2", "Enter"], "!!document.querySelector('[data-group=disk]') && !!document.querySelector('[data-group=clock]')"),
     // A message, and a link.
-    way("a lost message", &[MESSAGE, "[data-does='Lose it']"], &["m", "c"], "raftworks.link().includes('drop')"),
-    way("a message that waits", &[MESSAGE, "[data-does='Hold back']"], &["m", "g"], "raftworks.state().messages.some(m => m.held)"),
-    way("a cut link", &[LINK, "[data-does=Cut]"], &["l", "c"], "raftworks.state().cut.length === 2"),
-    way("a link cut one way", &[LINK, "[data-does='Cut one way']"], &["/", ">cut 1 -> 2"], "JSON.stringify(raftworks.state().cut) === '[[1,2]]'"),
-    way("a slow link", &[LINK, "[data-does='Make it slow']"], &["/", ">set 1 -> 2 latency 90ms"], "raftworks.link().includes('latency')"),
-    way("a link that loses some", &[LINK, "[data-does='Lose some']"], &["/", ">set 1 -> 2 loss 30%"], "raftworks.link().includes('loss')").on_a_phone(&[FIND, ">set 1 -> 2 loss 30%"]),
+    way("drop a message", &[MESSAGE, "[data-does='Lose it']"], &["m", "c"], "raftworks.link().includes('drop')"),
+    way("hold a message", &[MESSAGE, "[data-does='Hold back']"], &["m", "g"], "raftworks.state().messages.some(m => m.held)"),
+    way("cut a link", &[LINK, "[data-does=Cut]"], &["l", "c"], "raftworks.state().cut.length === 2"),
+    way("cut a link in one direction", &[LINK, "[data-does='Cut one way']"], &["/", ">cut 1 -> 2"], "JSON.stringify(raftworks.state().cut) === '[[1,2]]'"),
+    way("add latency to a link", &[LINK, "[data-does='Make it slow']"], &["/", ">set 1 -> 2 latency 90ms"], "raftworks.link().includes('latency')"),
+    way("add packet loss to a link", &[LINK, "[data-does='Lose some']"], &["/", ">set 1 -> 2 loss 30%"], "raftworks.link().includes('loss')").on_a_phone(&[FIND, ">set 1 -> 2 loss 30%"]),
     // The whole cluster.
-    way("a partition", &[CLUSTER, "[data-does^=Partition]"], &["x"], "!!document.querySelector('[data-part=sides]')").on_a_phone(&[FIND, ">partition"]),
-    way("all links", &[CLUSTER, "[data-does='Links of the whole cluster']"], &["n"], "!!document.querySelector('[data-dial=loss]')").on_a_phone(&[FIND, ">links"]),
-    way("members", &[CLUSTER, "[data-does^=Members]"], &["/", ">members"], "document.querySelectorAll('[data-member]').length === 5").on_a_phone(&[FIND, ">members"]),
-    way("options of Raft", &[CLUSTER, "[data-does='Options of Raft']"], &["o"], "!!document.querySelector('[data-setting=pre-vote]')").on_a_phone(&[FIND, ">options"]),
-    way("Raft without a rule", &["[data-room=break-it]", "[data-rule=one-vote]"], &["/", ">switch rule one-vote off"], "raftworks.link().includes('one-vote')").moving(),
+    way("partition the network", &[CLUSTER, "[data-does^=Partition]"], &["x"], "!!document.querySelector('[data-part=sides]')").on_a_phone(&[FIND, ">partition"]),
+    way("network settings", &[CLUSTER, "[data-does='Links of the whole cluster']"], &["n"], "!!document.querySelector('[data-dial=loss]')").on_a_phone(&[FIND, ">links"]),
+    way("change the membership", &[CLUSTER, "[data-does^=Members]"], &["/", ">members"], "document.querySelectorAll('[data-member]').length === 5").on_a_phone(&[FIND, ">members"]),
+    way("Raft options", &[CLUSTER, "[data-does='Options of Raft']"], &["o"], "!!document.querySelector('[data-setting=pre-vote]')").on_a_phone(&[FIND, ">options"]),
+    way("disable a rule", &["[data-room=break-it]", "[data-rule=one-vote]"], &["/", ">switch rule one-vote off"], "raftworks.link().includes('one-vote')").moving(),
     // Time.
-    way("time that passes", &["[data-does=play]"], &["Space"], "raftworks.state().playing"),
-    way("the event before", &["[data-does=back]"], &["Left"], "raftworks.state().event === before.event - 1"),
-    way("the next event", &["[data-does=forward]"], &["Right"], "raftworks.state().event === before.event + 1"),
-    way("the next sentence", &["[data-does=forward]"], &["Right"], "raftworks.state().event > before.event && !raftworks.state().playing").at_first(),
-    way("an interesting event", &[FIND, ">interesting event before"], &["Shift+Left"], "raftworks.state().event < before.event"),
-    way("the beginning", &[FIND, ">beginning"], &["Home"], "raftworks.state().event === 0"),
-    way("another pace", &["[data-menu=pace] summary", "[data-pace='5× slower']"], &["]"], "raftworks.state().speed > 0.01").on_a_phone(&[FIND, ">faster"]),
+    way("start playback", &["[data-does=play]"], &["Space"], "raftworks.state().playing"),
+    way("step back", &["[data-does=back]"], &["Left"], "raftworks.state().event === before.event - 1"),
+    way("step forward", &["[data-does=forward]"], &["Right"], "raftworks.state().event === before.event + 1"),
+    way("step to the next caption", &["[data-does=forward]"], &["Right"], "raftworks.state().event > before.event && !raftworks.state().playing").at_first(),
+    way("jump to the previous notable event", &[FIND, ">interesting event before"], &["Shift+Left"], "raftworks.state().event < before.event"),
+    way("jump to the start", &[FIND, ">beginning"], &["Home"], "raftworks.state().event === 0"),
+    way("change the playback speed", &["[data-menu=pace] summary", "[data-pace='5× slower']"], &["]"], "raftworks.state().speed > 0.01").on_a_phone(&[FIND, ">faster"]),
 ];
 
 /// Notes how it was before, and what would be saved as a file.
@@ -197,7 +197,7 @@ fn all(browser: &Browser<'_>, server: &Server, steps: fn(&Way) -> &'static [&'st
         return Ok(());
     }
     Err(format!(
-        "{} ways of {}:\n    {}",
+        "{} of {} tasks failed:\n    {}",
         lost.len(),
         WAYS.len(),
         lost.join("\n    ")
@@ -206,7 +206,7 @@ fn all(browser: &Browser<'_>, server: &Server, steps: fn(&Way) -> &'static [&'st
 }
 
 fn go(browser: &Browser<'_>, server: &Server, way: &Way, steps: &[&str]) -> Step {
-    check("at most two actions", steps.len() <= 2)?;
+    check("the task takes at most two actions", steps.len() <= 2)?;
     browser.go("about:blank")?;
     browser.go(&server.url(way.from))?;
     browser.wait_ready()?;
@@ -229,7 +229,12 @@ fn go(browser: &Browser<'_>, server: &Server, way: &Way, steps: &[&str]) -> Step
         .flat_map(|boxes| boxes.keys());
     let moved = names.filter(|name| before[*name] != after[*name]);
     let moved: Vec<String> = moved
-        .map(|name| format!("{name} moves from {} to {}", before[name], after[name]))
+        .map(|name| {
+            format!(
+                "layout shift: {name} moved from {} to {}",
+                before[name], after[name]
+            )
+        })
         .collect();
     if moved.is_empty() {
         return Ok(());
@@ -253,7 +258,7 @@ fn take(browser: &Browser<'_>, step: &str) -> Step {
         };
     };
     let field = "document.activeElement?.matches('[data-part=find] input')";
-    browser.wait("the search", &format!("return {field}"))?;
+    browser.wait("the search field to get focus", &format!("return {field}"))?;
     browser.type_text(words)?;
     let typed = format!("return document.activeElement.value === {}", json!(words));
     browser.wait(words, &typed)?;
