@@ -1,0 +1,94 @@
+//! Conventional fuzzing as a baseline for swarm testing: every seed uses the same cluster and fault
+//! distribution, and only the random choices differ.
+//!
+//! There are five servers, with 5% message loss, 2% duplication and a latency of 5 to 25 ms. One of
+//! six types of fault occurs about every half second.
+
+use raftworks_core::{ServerId, Time};
+use raftworks_sim::scenario::{Order, Step, When};
+use raftworks_sim::{Action, ClientSettings, ClusterSettings, LinkSettings};
+use raftworks_sim::{Scenario, Selector, Span};
+
+const SERVERS: u64 = 5;
+/// Duration of fault injection, the same as in a swarm run.
+const FAULT_PHASE_US: u64 = 10_000_000;
+
+/// SplitMix64 generator for the fault schedule.
+struct FaultRng(u64);
+
+impl FaultRng {
+    fn between(&mut self, low: u64, high: u64) -> u64 {
+        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let mut bits = self.0;
+        bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        low + (bits ^ (bits >> 31)) % (high - low + 1)
+    }
+
+    fn server(&mut self) -> Selector {
+        Selector::Server(ServerId(self.between(1, SERVERS)))
+    }
+
+    /// Returns a random fault and the action that repairs it, if it needs one.
+    fn fault(&mut self) -> (Action, Option<Action>) {
+        let (first, second) = (self.server(), self.server());
+        let isolate = |server| Action::Partition(vec![vec![server], vec![Selector::Rest]]);
+        match self.between(1, 6) {
+            1 => (Action::Crash(first), Some(Action::Restart(Selector::Down))),
+            2 => (Action::Pause(first), Some(Action::Resume(Selector::All))),
+            3 => (Action::TimeOut(first), None),
+            4 => {
+                let (from, to) = (first, second);
+                (Action::Cut { from, to }, Some(Action::Heal))
+            }
+            5 => {
+                let halves = vec![vec![first, second], vec![Selector::Rest]];
+                (Action::Partition(halves), Some(Action::Heal))
+            }
+            _ => (isolate(first), Some(Action::Heal)),
+        }
+    }
+}
+
+/// Generates the scenario for `seed`.
+pub fn scenario(seed: u64) -> Scenario {
+    let mut rng = FaultRng(seed);
+    let mut steps = vec![(FAULT_PHASE_US, Action::Settle)];
+    let mut time_us = rng.between(250_000, 750_000);
+    while time_us < FAULT_PHASE_US {
+        let (fault, undo) = rng.fault();
+        let until_us = time_us + rng.between(50_000, 1_000_000);
+        steps.push((time_us, fault));
+        steps.extend(undo.map(|undo| (until_us.min(FAULT_PHASE_US - 1), undo)));
+        time_us += rng.between(250_000, 750_000);
+    }
+    steps.sort_by_key(|(time_us, _)| *time_us);
+    let step = |(time_us, action)| Step {
+        line: 0,
+        then: false,
+        when: When::At(Time(time_us)),
+        delay_us: 0,
+        order: Order::Act(action),
+    };
+    Scenario {
+        seed,
+        until: Time(2 * FAULT_PHASE_US),
+        cluster: cluster(),
+        steps: steps.into_iter().map(step).collect(),
+        ..Scenario::default()
+    }
+}
+
+fn cluster() -> ClusterSettings {
+    ClusterSettings {
+        servers: SERVERS,
+        clients: vec![ClientSettings::default(); 2],
+        link: LinkSettings {
+            latency: Span::between(5_000, 25_000),
+            loss_ppm: 50_000,
+            duplicate_ppm: 20_000,
+            ..LinkSettings::default()
+        },
+        ..ClusterSettings::default()
+    }
+}

@@ -1,0 +1,59 @@
+//! Fuzzing strategies. Like `raftworks fuzz --disable-rule`, they simulate consecutive seeds, check
+//! 24 properties after every event and require the cluster to recover once the faults stop.
+
+use std::sync::Arc;
+
+use raftworks_sim::fuzz::shrink::Target;
+use raftworks_sim::fuzz::swarm;
+use raftworks_sim::{Rule, Scenario};
+
+use crate::search::{Budget, Search, Stopwatch, TrialResult};
+
+/// Distance between the first seeds of consecutive trials.
+const SEEDS_PER_TRIAL: u64 = 1_000_000;
+
+/// A strategy that generates and simulates one scenario per seed.
+pub struct Fuzzer {
+    pub name: &'static str,
+    pub scenario: fn(u64) -> Scenario,
+}
+
+impl Fuzzer {
+    fn run_seed(&self, seed: u64, disabled: Option<Rule>) -> Option<Target> {
+        let mut scenario = (self.scenario)(seed);
+        if let Some(rule) = disabled {
+            scenario.cluster.options.rules.switch(rule, false);
+        }
+        Target::reached_in(&swarm::play(Arc::new(scenario), seed))
+    }
+}
+
+impl Search for Fuzzer {
+    fn name(&self) -> &'static str {
+        self.name
+    }
+
+    fn run_trial(&self, rule: Rule, trial: u64, budget: &Budget) -> TrialResult {
+        let mut stopwatch = Stopwatch::start();
+        let mut attempts = 0;
+        while attempts < budget.runs && stopwatch.seconds() < budget.seconds {
+            let seed = trial * SEEDS_PER_TRIAL + attempts;
+            attempts += 1;
+            let Some(target) = self.run_seed(seed, Some(rule)) else {
+                continue;
+            };
+            if stopwatch.exclude(|| self.run_seed(seed, None)).is_none() {
+                return TrialResult {
+                    attempts,
+                    seconds: stopwatch.seconds(),
+                    found: Some(target.name()),
+                };
+            }
+        }
+        TrialResult {
+            attempts,
+            seconds: stopwatch.seconds(),
+            found: None,
+        }
+    }
+}

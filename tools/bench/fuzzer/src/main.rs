@@ -1,0 +1,43 @@
+//! Fuzzes consecutive seeds until one fails or the time limit is reached.
+//!
+//! Usage: `fuzzer FIRST-SEED SECONDS`. On a failure, prints the seed, the CPU time in seconds and
+//! the name of the failure. Mutation testing builds this program against a mutated core, because it
+//! compiles faster than the full CLI.
+
+use std::panic::catch_unwind;
+use std::process::ExitCode;
+
+use cpu_time::ProcessTime;
+use raftworks_sim::Profile;
+use raftworks_sim::fuzz::shrink::Target;
+use raftworks_sim::fuzz::swarm;
+
+fn main() -> ExitCode {
+    let arguments: Vec<String> = std::env::args().skip(1).collect();
+    let numbers: Vec<u64> = arguments
+        .iter()
+        .filter_map(|argument| argument.parse().ok())
+        .collect();
+    let &[first_seed, seconds] = &numbers[..] else {
+        eprintln!("usage: fuzzer FIRST-SEED SECONDS");
+        return ExitCode::from(2);
+    };
+    std::panic::set_hook(Box::new(|_| {}));
+    let start = ProcessTime::now();
+    for seed in first_seed.. {
+        let outcome = catch_unwind(|| swarm::run(seed, &Profile::default()));
+        let failure = match &outcome {
+            Ok(outcome) => Target::reached_in(outcome).map(Target::name),
+            Err(_) => Some("a panic"),
+        };
+        let elapsed = start.elapsed().as_secs_f64();
+        if let Some(name) = failure {
+            println!("{seed} {elapsed:.2} {name}");
+            return ExitCode::SUCCESS;
+        }
+        if elapsed >= seconds as f64 {
+            break;
+        }
+    }
+    ExitCode::SUCCESS
+}
