@@ -13,7 +13,7 @@ pub(crate) enum Failure {
     Page(String),
     /// What was waited for did not come: so it looks when a driver loses a key or a click.
     Late(String),
-    /// The driver gave no answer, or lost its browser.
+    /// The driver gave no answer, or lost its browser, or that trapped by itself.
     Driver(String),
 }
 

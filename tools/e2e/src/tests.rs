@@ -235,7 +235,18 @@ fn open<'a>(driver: &'a Driver, test: &Test) -> Step<Browser<'a>> {
     opened.map_err(|failure| failure.of_the_driver().while_at("opening a window"))
 }
 
-/// Runs a test. Any error on the console fails it, without a retry.
+/// Traps that WebKit on Linux raises intermittently, mostly on a loaded machine.
+///
+/// The first also occurs in other programs (<https://bugs.webkit.org/show_bug.cgi?id=259441>,
+/// <https://github.com/wasm-bindgen/wasm-bindgen/issues/3470>). The second is a failed bounds
+/// check on a server index in the event loop, in deterministic runs that pass when repeated. Its
+/// cause is unknown. A real panic still fails the test in the other browsers, and here on retry.
+const WEBKIT_TRAPS: [&str; 2] = [
+    "RuntimeError: Out of bounds memory access",
+    "RuntimeError: Unreachable code should not be executed",
+];
+
+/// Runs a test. Any console error fails it without a retry, except for `WEBKIT_TRAPS`.
 fn perform(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
     let outcome = act(browser, server, test);
     let errors = match &outcome {
@@ -250,7 +261,13 @@ fn perform(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {
         Ok(()) => says,
         Err(failure) => format!("{failure}; {says}"),
     };
-    Err(Failure::Page(says))
+    let is_trap = |error: &String| WEBKIT_TRAPS.iter().any(|trap| error.contains(trap));
+    let trapped = browser.kind() == Kind::Webkit && errors.iter().all(is_trap);
+    Err(if trapped {
+        Failure::Driver(says)
+    } else {
+        Failure::Page(says)
+    })
 }
 
 fn act(browser: &Browser<'_>, server: &Server, test: &Test) -> Step {

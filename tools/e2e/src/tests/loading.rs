@@ -112,7 +112,9 @@ fn first_use(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     browser.press(&["?"])?;
     browser.wait("the help", DIALOG_IS_OPEN)?;
-    check("the module is loaded", is_loaded(browser, "lazy-")?)?;
+    let loaded =
+        "return performance.getEntriesByType('resource').some(it => it.name.includes('lazy-'))";
+    browser.wait("the lazy module to load", loaded)?;
     browser.press(&["Escape"])?;
     browser.wait(
         "the help to close",
