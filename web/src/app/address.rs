@@ -9,6 +9,8 @@ use raftworks_view::labs::Asked;
 use raftworks_view::link;
 use raftworks_view::page::{Change, Page, Room};
 use raftworks_view::threats::Tested;
+use wasm_bindgen::JsCast as _;
+use web_sys::HashChangeEvent;
 use yew::prelude::*;
 
 use crate::browser::{self, BRANCHES, Listener, Turns, UNDONE};
@@ -72,8 +74,10 @@ pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
         let (turns, place) = (Rc::clone(&turns), Rc::clone(&place));
         use_effect_with(ui.player.clone(), move |player| {
             let (player, kept) = (player.clone(), player.clone());
-            let follow = move |_: &web_sys::Event| {
-                let fragment = browser::fragment();
+            let follow = move |event: &web_sys::Event| {
+                // Not the current URL: a pending write may have replaced it since the navigation.
+                let url = event.unchecked_ref::<HashChangeEvent>().new_url();
+                let fragment = url.split_once('#').map_or("", |(_, it)| it).to_owned();
                 if fragment.is_empty() || fragment == written.borrow().fragment {
                     return;
                 }

@@ -23,7 +23,22 @@ pub(super) const TESTS: &[Test] = &[
         "index.html",
         panic,
     ),
+    test(
+        "a_navigation_wins_over_a_pending_url_update",
+        "index.html",
+        navigation_race,
+    ),
 ];
+
+/// The playground's delayed URL update can run between a navigation and its `hashchange` event.
+fn navigation_race(browser: &Browser<'_>, _: &Server) -> Step {
+    browser.wait("the URL to be written", "return location.hash !== ''")?;
+    browser.run(
+        "const before = location.hash; location.hash = 'v=2&scenario=split-vote'; history.replaceState(null, '', before)",
+    )?;
+    let is_open = "return raftworks.state().scenario === 'split-vote'";
+    browser.wait("the linked scenario", is_open).map(drop)
+}
 
 fn link(browser: &Browser<'_>, server: &Server) -> Step {
     browser.run("raftworks.pause(); raftworks.seekTime(600000)")?;
