@@ -1,4 +1,4 @@
-//! The tests of this folder, as one program: what they share is compiled once.
+//! Integration tests for the Raft core, built as one binary so that shared helpers compile once.
 
 mod catch_up;
 mod common;

@@ -1,6 +1,7 @@
-//! How a new server comes close to the leader, in rounds (dissertation 4.2.1): each
-//! replicates what the log held when it began, and one that takes less than an election
-//! timeout is enough.
+//! Tests for learner catch-up rounds (dissertation §4.2.1).
+//!
+//! Each round replicates the entries that the leader's log held when the round began. The learner
+//! is caught up once a round takes less than an election timeout.
 
 use raftworks_core::{CatchUp, Change, Config, Index, ServerId, Time};
 
@@ -8,7 +9,8 @@ use crate::common::{Host, accepted, saved};
 
 const TIMEOUT_US: u64 = 100_000;
 
-/// A leader with a new learner, 4, and more entries than its first round is about.
+/// Returns a leader that has just added server 4 as a learner. Its log extends one entry past the
+/// target of the first round.
 fn leader() -> Host {
     let config = Config {
         election_timeout_min_us: TIMEOUT_US,
@@ -34,7 +36,8 @@ fn catch_up(host: &Host) -> CatchUp {
     learner.expect("a learner").catch_up()
 }
 
-/// The learner confirms these entries, so much later.
+/// Advances the clock by `delay_us` and delivers the learner's acknowledgement of `index`. Returns
+/// the current round and whether catch-up is complete.
 fn confirms(host: &mut Host, index: u64, later_us: u64) -> (u32, bool) {
     host.now = Time(host.now.0 + later_us);
     host.receive(4, 1, accepted(index));

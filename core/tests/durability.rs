@@ -1,6 +1,9 @@
-//! Promises and the disk: nothing leaves a server, and nothing counts inside
-//! it, before what it promises is durable (Figure 2, "updated on stable storage
-//! before responding to RPCs"), in whatever order writes complete.
+//! Tests that a server neither sends a message nor counts a vote or entry before the state behind
+//! it is durable.
+//!
+//! Figure 2 requires persistent state to be "updated on stable storage before responding to RPCs".
+//! This must hold in whatever order writes complete. Labels such as V3 and D2 refer to the table of
+//! known bugs in the README of the transcript tests.
 
 use raftworks_core::{
     Body, Config, Index, NewServerError, RestoreError, Role, Saved, Server, ServerId, Term, Time,
@@ -45,7 +48,7 @@ fn a_candidate_asks_and_counts_itself_once_its_own_vote_is_durable() {
     assert_eq!(votes, [(ServerId(2), true)]);
 }
 
-// cores.md V3: the write of an old candidacy completes in a new one.
+// Known bug V3: the vote write of one election completes during the next.
 #[test]
 fn the_write_of_an_old_vote_does_not_count_for_a_new_one() {
     let mut host = Host::start(1, 1, Saved::default());
@@ -66,7 +69,7 @@ fn an_acknowledgement_waits_for_its_entries_and_no_later_ones() {
     host.complete();
     assert_eq!(host.taken(), [(1, 1, accepted(1))]);
     host.receive(1, 1, append(at(1, 1), &[1], 0));
-    // A repeat of what is durable is confirmed although a write is under way.
+    // A retransmission of durable entries is acknowledged at once, even with a later write pending.
     host.receive(1, 1, append(at(0, 0), &[1], 0));
     assert_eq!(host.taken(), [(1, 1, accepted(1))]);
     host.complete();
@@ -93,7 +96,7 @@ fn a_leader_counts_itself_for_what_is_on_its_own_disk() {
     assert_eq!(host.server.commit_index(), Index(3));
 }
 
-// Dissertation 10.2.1: the leader's disk need not be in the majority.
+// Dissertation §10.2.1: the leader does not have to be part of the majority that stores an entry.
 #[test]
 fn followers_can_commit_without_the_leaders_disk_which_applies_later() {
     let mut cluster = Cluster::new(1, &[&[], &[], &[]], |_| {});
@@ -139,7 +142,7 @@ fn a_write_counts_when_all_before_it_count() {
     assert_eq!(host.taken(), answers);
 }
 
-/// One `fsync` ends a group of writes: the last of them speaks for all.
+/// One `fsync` can complete a batch of writes, so reporting the last one covers them all.
 #[test]
 fn a_group_of_writes_is_reported_by_its_last() {
     let mut host = follower();
@@ -155,7 +158,7 @@ fn a_group_of_writes_is_reported_by_its_last() {
     assert_eq!(host.server.stable_index(), Index(3));
     let answers = [1, 2, 3].map(|index| (1, 1, accepted(index)));
     assert_eq!(host.taken(), answers);
-    // An earlier one says nothing new; one that nobody asked for is refused.
+    // Reporting an earlier write has no effect. Reporting one that was never issued is an error.
     assert_eq!(up_to(&mut host, 1), Ok(()));
     for id in [0, 5] {
         let refused = WriteError::NeverIssued { id: WriteId(id) };
@@ -166,9 +169,9 @@ fn a_group_of_writes_is_reported_by_its_last() {
     assert_eq!(host.server.stable_index(), Index(4));
 }
 
-// cores.md D2, "ABA": entries 2 and 3 of term 1 are replaced by others of term
-// 2, and come back with the leader of term 3. The first completion finds in
-// memory exactly what it wrote, and yet the disk is about to lose it.
+// Known bug D2, an ABA problem. Entries 2 and 3 of term 1 are overwritten in term 2 and restored by
+// the leader of term 3. When the first write completes, the in-memory log matches what it wrote,
+// but the second write is about to overwrite those entries on disk.
 #[test]
 fn an_old_write_does_not_vouch_for_what_came_back() {
     let mut host = follower();
@@ -203,17 +206,18 @@ fn reports_of_unknown_writes_are_refused_and_repeats_are_harmless() {
     assert_eq!(host.answers(), [(1, 2, vote(true))]);
 }
 
-/// Whether a server that starts from this disk could still keep the promise.
+/// Returns whether a server restarted from `disk` would honor the vote or acknowledgement in
+/// `message`.
 fn keeps(disk: &Saved<Bytes>, promise: &Mail) -> bool {
     let state = disk.hard_state;
     if state.term != promise.term {
-        // A later term is free to overwrite; an earlier one forgot everything.
+        // A later term may overwrite the old state. An earlier term means that the state was lost.
         return state.term > promise.term;
     }
     match promise.body {
         Body::RequestVoteReply { granted: true } => state.voted_for == Some(promise.to),
         Body::RequestVote { .. } => state.voted_for == Some(promise.from),
-        // Within a term entries are only added, so it is enough to have them.
+        // Within a term the log only grows, so checking its length is enough.
         Body::AppendEntriesAccepted { match_index, .. } => {
             disk.entries.len() as u64 >= match_index.0
         }
@@ -221,8 +225,9 @@ fn keeps(disk: &Saved<Bytes>, promise: &Mail) -> bool {
     }
 }
 
-/// Every disk that a crash could leave: the first writes in full, and of the
-/// next one nothing, or the hard state, or the truncation and some entries.
+/// Returns every disk state that a crash could leave: a prefix of the pending writes, followed by a
+/// torn one. The torn write persists nothing, or its hard state, or also its truncation and a
+/// prefix of its entries.
 fn disks_after(host: &Host) -> Vec<Saved<Bytes>> {
     let mut disk = host.disk.clone();
     let mut all = vec![disk.clone()];
@@ -242,8 +247,8 @@ fn disks_after(host: &Host) -> Vec<Saved<Bytes>> {
     all
 }
 
-/// What happens to server 2 in the next test: votes, entries, conflicts, a
-/// candidacy of its own, and a leader's repeats.
+/// Returns the messages that server 2 receives in the crash test, as `(sender, term, body)`. They
+/// include vote requests, appends, conflicts and retransmissions.
 fn eventful_life() -> Vec<(u64, u64, Body<Bytes>)> {
     vec![
         (1, 2, request_vote(at(0, 0))),
@@ -254,7 +259,7 @@ fn eventful_life() -> Vec<(u64, u64, Body<Bytes>)> {
         (1, 4, append(at(2, 3), &[4, 4], 3)),
         (3, 5, append(at(2, 3), &[5], 3)),
         (1, 5, request_vote(at(9, 9))),
-        // Server 2 is a candidate of term 6 here.
+        // The test makes server 2 a candidate in term 6 at this point.
         (3, 6, append(at(5, 4), &[6, 6], 4)),
         (3, 6, append(at(6, 6), &[6], 4)),
         (1, 7, append(at(5, 4), &[7], 5)),
@@ -263,7 +268,7 @@ fn eventful_life() -> Vec<(u64, u64, Body<Bytes>)> {
     ]
 }
 
-// cores.md D1 to D4.
+// Known bugs D1 to D4.
 #[test]
 fn a_crash_at_any_moment_with_any_part_of_the_writes_breaks_no_promise() {
     let mut promises = 0;

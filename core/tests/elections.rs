@@ -1,11 +1,11 @@
-//! Elections beyond the paper's rules: how long candidates back off, what of their
-//! own vote counts when, and to the microsecond how long a leader is protected.
+//! Tests for election details that the paper leaves open: candidate backoff, when a candidate's own
+//! vote counts, and the exact duration of leader stickiness.
 
 use raftworks_core::{Backoff, Body, Config, Note, Role, ServerId, Term, Time, VoteRefusal};
 
 use crate::common::{Host, append, at, request_vote, saved, vote};
 
-/// The timeout of all who follow, in microseconds.
+/// The followers' election timeout, which these tests fix to a single value.
 const TIMEOUT_US: u64 = 10_000;
 
 fn host(size: u64, adjust: impl Fn(&mut Config)) -> Host {
@@ -19,7 +19,8 @@ fn host(size: u64, adjust: impl Fn(&mut Config)) -> Host {
     Host::new(config, size, saved(0, &[]), 1)
 }
 
-/// Loses an election with so many refusals, and starts the next one.
+/// Delivers `refusals` refused votes, then starts the next election. Returns its election timeout
+/// in microseconds.
 fn lose(host: &mut Host, refusals: u64) -> u64 {
     let term = host.server.term().0;
     for voter in 2..2 + refusals {
@@ -30,8 +31,8 @@ fn lose(host: &mut Host, refusals: u64) -> u64 {
     host.server.election_timeout_us()
 }
 
-// Raft Refloated: only refusals by at least half of the voters are a sign that
-// votes are split, and each election adds to the exponent once.
+// Following "Raft Refloated", only refusals from at least half of the voters indicate a split vote.
+// Each election increases the exponent at most once.
 #[test]
 fn timeouts_double_after_elections_that_half_of_the_voters_refused() {
     for (size, refusals, times) in [
@@ -96,7 +97,7 @@ fn candidates_may_have_a_range_of_their_own_which_may_double() {
     }
 }
 
-// A refused PreVote is no split vote.
+// A refused pre-vote is not a split vote.
 #[test]
 fn refused_pre_votes_double_nothing() {
     let mut host = host(3, |config| {
@@ -137,7 +138,7 @@ fn the_own_vote_counts_once_also_when_others_were_quicker() {
     host.complete();
     assert_eq!(host.server.role(), Role::Leader);
 
-    // A write that is reported twice is no second vote.
+    // Reporting the same write twice must not count the vote twice.
     let mut host = self::host(3, |_| {});
     host.server.observer_mut().listens = true;
     host.time_out();
@@ -151,7 +152,7 @@ fn the_own_vote_counts_once_also_when_others_were_quicker() {
     assert_eq!(notes.iter().filter(counted).count(), 1);
 }
 
-// Dissertation 4.2.3, to the microsecond.
+// Dissertation §4.2.3, checked on both sides of the boundary.
 #[test]
 fn a_leader_protects_itself_and_its_followers_protect_it_for_one_shortest_timeout() {
     let sticky = |config: &mut Config| {
@@ -185,7 +186,8 @@ fn a_leader_protects_itself_and_its_followers_protect_it_for_one_shortest_timeou
     }
 }
 
-// Only what a quorum answered protects: one of four followers is not enough.
+// Stickiness lasts from the latest contact with a quorum. One follower out of four cannot extend
+// it.
 #[test]
 fn a_leader_is_protected_by_a_quorum_and_not_by_whom_it_heard_last() {
     let mut leader = host(5, |config| config.leader_stickiness = true).elected();
@@ -194,7 +196,7 @@ fn a_leader_is_protected_by_a_quorum_and_not_by_whom_it_heard_last() {
         leader.now = Time(time);
         leader.receive(follower, 1, crate::common::accepted(1));
     }
-    // With itself, a majority was heard from until 6 ms.
+    // The leader and servers 3 and 5 form a majority, last heard from at 6 ms.
     let until = 6_000 + TIMEOUT_US;
     let message = leader.mail(4, 9, request_vote(at(9, 9)));
     leader
@@ -235,7 +237,8 @@ fn a_server_that_does_not_campaign_votes_and_never_leads() {
 
     host.receive(2, 1, request_vote(at(0, 0)));
     assert_eq!(host.server.voted_for(), Some(ServerId(2)));
-    // A leader that hands over does not know.
+    // A leader may still choose this server as a transfer target, since it does not know the
+    // setting.
     host.receive(2, 1, append(at(0, 0), &[], 0));
     host.receive(2, 1, Body::TimeoutNow);
     assert_eq!(host.server.role(), Role::Follower);

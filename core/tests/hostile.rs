@@ -1,6 +1,7 @@
-//! Senders that lie, and numbers at the end of their range: refused with a
-//! reason or ignored, never a panic, and never a step towards losing what is
-//! committed. What an honest but poor network does is in `network`.
+//! Tests with malformed or malicious messages and with boundary values.
+//!
+//! The server must ignore such a message or refuse it with an error. It must never panic or put
+//! committed entries at risk.
 
 use std::sync::Arc;
 
@@ -16,7 +17,7 @@ use crate::common::{
 
 const MAX: u64 = u64::MAX;
 
-/// A follower of term 3 with three entries, two of them committed.
+/// Returns a follower in term 3 with three entries, the first two committed.
 fn follower() -> Host {
     let mut host = Host::start(2, 3, saved(3, &[1, 2, 3]));
     host.receive(1, 3, append(at(2, 2), &[], 2));
@@ -33,7 +34,7 @@ fn leader() -> Host {
     host
 }
 
-/// AppendEntries with entries at these positions.
+/// Builds an AppendEntries request with no-op entries at the given `(term, index)` positions.
 fn entries_at(positions: &[(u64, u64)]) -> Body<Bytes> {
     let entry = |&(term, index): &(u64, u64)| Entry {
         term: Term(term),
@@ -48,7 +49,7 @@ fn entries_at(positions: &[(u64, u64)]) -> Body<Bytes> {
     }
 }
 
-/// A part of a snapshot of four bytes.
+/// Builds one chunk of a four-byte snapshot.
 fn part(last: Position, (offset, bytes): (u64, usize), done: bool) -> Body<Bytes> {
     Body::InstallSnapshot {
         snapshot: Arc::new(Snapshot {
@@ -122,8 +123,8 @@ fn what_no_correct_server_says_is_refused_and_changes_nothing() {
     }
 }
 
-// A leader that was cut off may send what was overwritten since. That is no
-// lie: it is told that its term is over.
+// A deposed leader can legitimately send entries that have since been overwritten. It gets an
+// ordinary rejection that carries the current term.
 #[test]
 fn a_conflict_with_what_is_committed_is_no_offence_in_an_old_leader() {
     let mut host = follower();
@@ -140,8 +141,8 @@ fn not_even_the_leader_of_the_term_may_replace_what_is_committed() {
     assert_eq!(refused, Err(conflict));
 }
 
-// An answer speaks of the log of the leader that asked. That was in an older term,
-// or it is no leader any more.
+// A reply refers to the log of the leader that sent the request. Here the request is from an
+// earlier term or the recipient no longer leads, so the index may be past the end of its log.
 #[test]
 fn late_answers_may_name_entries_that_are_not_here() {
     for (mut host, term) in [(leader(), 2), (follower(), 3)] {
@@ -153,7 +154,7 @@ fn late_answers_may_name_entries_that_are_not_here() {
     }
 }
 
-// The entries do not join the log, and the consistency check says so first.
+// The consistency check fails first, so the entries are never compared with committed ones.
 #[test]
 fn entries_after_an_unknown_one_are_not_looked_at() {
     let mut host = follower();
@@ -186,7 +187,7 @@ fn messages_for_others_and_from_impossible_senders_are_refused() {
     }
 }
 
-/// Every message with every number at the end of its range, or at the start.
+/// Returns vote and append messages whose numeric fields are at the limits of their range.
 fn extremes() -> Vec<Mail> {
     let mut all = Vec::new();
     for (a, b) in [(0, 0), (0, MAX), (MAX, 0), (MAX, MAX), (3, MAX), (MAX, 3)] {
@@ -252,7 +253,8 @@ fn a_vote_counts_once_and_only_from_a_voter() {
     }
     let votes: Vec<_> = host.server.votes().map(|(voter, _)| voter.0).collect();
     assert_eq!(votes, [1, 2], "strangers are not even noted");
-    // A first answer stands: a server does not change its mind within a term.
+    // Only a voter's first reply counts, because a correct server never changes its vote within a
+    // term.
     host.receive(3, 1, vote(false));
     host.receive(3, 1, vote(true));
     assert_eq!(host.server.role(), Role::Candidate);

@@ -1,7 +1,9 @@
-//! The tests of MIT's 6.5840 lab 3, by name (its course page describes them),
-//! against the core on a simulated clock: plain Raft and with every option of
-//! the dissertation, each with several seeds. Entries are counted from the
-//! leader's own empty one on.
+//! The tests of MIT 6.5840 lab 3, written from the descriptions on the course page and run on a
+//! simulated clock.
+//!
+//! The tests keep their original names. Each runs with several seeds, both with plain Raft and with
+//! PreVote, CheckQuorum and leader stickiness. Unlike in the lab, log indexes include each leader's
+//! no-op entry.
 
 mod agreement;
 mod elections;
@@ -22,7 +24,7 @@ fn careful(config: &mut Config) {
     config.leader_stickiness = true;
 }
 
-/// Runs a test with plain Raft and with all options, with several seeds.
+/// Runs `test` on a fresh cluster for each seed, with and without the optional features.
 fn each(servers: u64, test: impl Fn(&mut Net)) {
     for seed in 1..=SEEDS {
         test(&mut Net::new(servers, seed, plain));
@@ -30,7 +32,7 @@ fn each(servers: u64, test: impl Fn(&mut Net)) {
     }
 }
 
-/// A command that is like no other.
+/// Returns a distinct command for each number.
 fn command(number: u64) -> Vec<u8> {
     number.to_string().into_bytes()
 }

@@ -1,5 +1,5 @@
-//! Everything is bounded: what a message carries, what waits, what a client may
-//! ask for, and time, which only runs forwards.
+//! Tests for resource limits (message sizes, queue lengths, pending proposals and reads), monotonic
+//! time and the validation of settings.
 
 use raftworks_core::{
     Body, Config, ConfigError, Index, Mode, NewServerError, ProposeRefusal, ReadId, ReadKind,
@@ -10,9 +10,9 @@ use crate::common::{
     Bytes, Host, accepted, append, at, rejected, request_vote, saved, vote, voters,
 };
 
-/// More than any server keeps waiting.
+/// A count that exceeds every internal queue limit.
 const MANY: u64 = 5_000;
-/// What it keeps.
+/// This and the next two constants mirror the server's internal limits.
 const MAX_WAITING: usize = 4_096;
 const MAX_WRITES: usize = 256;
 const MAX_SNAPSHOTS: u64 = 64;
@@ -23,7 +23,7 @@ fn leader(adjust: impl Fn(&mut Config)) -> Host {
     Host::new(config, 3, saved(0, &[]), 1).elected()
 }
 
-/// The sizes of the commands in each AppendEntries.
+/// Returns the command sizes in each AppendEntries request.
 fn carried(sent: Vec<(u64, u64, Body<Bytes>)>) -> Vec<Vec<usize>> {
     let sizes = |body| match body {
         Body::AppendEntries { entries, .. } => {
@@ -106,7 +106,7 @@ fn ask(read: u64) -> Body<Bytes> {
     Body::ReadIndex { read: ReadId(read) }
 }
 
-/// Which reads of which followers are refused.
+/// Returns the refused ReadIndex requests as `(follower, read)`.
 fn refused_reads(host: &mut Host) -> Vec<(u64, ReadId)> {
     let sent = host.answers().into_iter();
     let refused = sent.filter_map(|(to, _, body)| match body {
@@ -137,7 +137,7 @@ fn who_does_not_lead_refuses_the_reads_of_others_at_once() {
     assert_eq!(host.server.pending_reads(), 0);
 }
 
-/// How many followers are sent the first part of a snapshot.
+/// Returns the number of InstallSnapshot requests sent since the last call.
 fn snapshots_begun(host: &mut Host) -> usize {
     let begins = |body: &Body<Bytes>| matches!(body, Body::InstallSnapshot { .. });
     let sent = host.answers();
@@ -157,7 +157,7 @@ fn so_many_followers_at_most_receive_a_snapshot_at_one_time() {
         let taken = host.server.snapshot_taken(Index(1), 10);
         taken.expect("entry 1 is applied");
         host.answers();
-        // Three followers have nothing of what the snapshot covers.
+        // Three followers have none of the entries that the snapshot covers.
         for follower in 5..=7 {
             host.server
                 .receive(host.now, host.mail(follower, 1, rejected(0, at(0, 0))))
@@ -165,7 +165,7 @@ fn so_many_followers_at_most_receive_a_snapshot_at_one_time() {
         }
         host.time_out();
         assert_eq!(snapshots_begun(&mut host), most as usize);
-        // The others wait, and are not sent to at every heartbeat.
+        // The remaining followers stay queued: a heartbeat does not start their transfers.
         host.time_out();
         assert_eq!(
             snapshots_begun(&mut host),
@@ -180,7 +180,7 @@ fn so_many_followers_at_most_receive_a_snapshot_at_one_time() {
     }
 }
 
-// Otherwise a part that cannot be read would be asked for and answered for ever.
+// Otherwise an unreadable chunk would cause an endless loop of requests and replies.
 #[test]
 fn an_answer_without_news_brings_no_part() {
     let mut host = leader(|_| {});
@@ -240,7 +240,7 @@ fn so_many_writes_and_snapshots_wait_for_a_disk_at_most() {
     assert_eq!(next.err(), Some(SnapshotError::DiskBusy));
     assert_eq!(host.unwritten.len(), MAX_WRITES);
 
-    // All that waited goes to the disk when there is room, and is complete.
+    // Once the disk catches up, all the queued changes are written.
     host.settle();
     let last = Index(all + MANY);
     assert_eq!(host.server.stable_index(), last);
@@ -266,7 +266,7 @@ fn time_does_not_run_backwards() {
     }
 }
 
-// A server outside the configuration follows and answers, and never campaigns.
+// A server outside the configuration still accepts entries and grants votes.
 #[test]
 fn a_server_that_does_not_vote_has_no_deadline_and_never_campaigns() {
     let mut host = Host::start(4, 3, saved(1, &[]));

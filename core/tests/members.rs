@@ -1,5 +1,4 @@
-//! What members know of themselves and of each other besides who decides: where to reach
-//! each other, and whether they are still wanted.
+//! Tests for the replication of server addresses and for a server detecting its own removal.
 
 use raftworks_core::{Change, ChangeRefusal, Config, Configuration, Saved, ServerId};
 
@@ -8,7 +7,7 @@ use crate::common::cluster::Cluster;
 
 const ALL: [u64; 3] = [1, 2, 3];
 
-/// Three servers that are led by the first.
+/// Returns a three-server cluster with server 1 as leader.
 fn led() -> Cluster {
     let mut cluster = Cluster::new(1, &[&[], &[], &[]], |_| {});
     cluster.elect(1, 2, &ALL);
@@ -36,7 +35,7 @@ fn a_removed_server_learns_that_it_may_stop() {
         !cluster.host(3).server.was_removed(),
         "it knows of no commit"
     );
-    // Who has not been told yet that it belongs has not been removed.
+    // A server that is still waiting to join does not count as removed.
     let config = Config::new(ServerId(4));
     let new = Host::with(config, Configuration::joining(), Saved::default(), 4);
     assert!(!new.server.was_removed());

@@ -1,14 +1,15 @@
-//! Commands that are on the disk need not stay in memory.
+//! Tests that persisted commands can be evicted from memory and read back from disk for
+//! replication.
 
 use raftworks_core::{Body, Entry, Index, Payload};
 
 use crate::common::cluster::Cluster;
 use crate::common::{Bytes, Mail, entries_after};
 
-/// More than two chunks of the log.
+/// Enough entries to fill more than two chunks of the in-memory log.
 const ENTRIES: u64 = 150;
 
-/// What a message lacks comes from the disk. The answer is how many commands that were.
+/// Refills the evicted commands in `message` from `disk` and returns how many there were.
 fn complete(mail: &mut Mail, disk: &[Entry<Bytes>]) -> u64 {
     let mut lacked = 0;
     if let Body::AppendEntries { entries, .. } = &mut mail.body {
@@ -33,7 +34,7 @@ fn who_was_away_gets_what_its_leader_keeps_on_the_disk_alone() {
     cluster.heartbeat_among(1, &[1, 2]);
     let leader = cluster.host(1);
     assert_eq!(leader.server.last_applied(), Index(ENTRIES + 1));
-    // It is under way, and not on the disk.
+    // This entry's write is still pending, so it must not be evicted.
     leader.propose(b"new");
 
     let mut gone = 0;

@@ -1,28 +1,29 @@
-//! A poor network: messages that are late, doubled, out of order or lost. None
-//! takes back what is known, and none stops what goes on.
+//! Tests that delayed, duplicated, reordered and lost messages neither undo nor stall replication.
+//!
+//! Labels such as R3 refer to the table of known bugs in the README of the transcript tests.
 
 use raftworks_core::{Body, Config, Index, Mode};
 
 use crate::common::cluster::Cluster;
 use crate::common::{Bytes, Host, accepted, append, at, entries_after, rejected, saved, terms};
 
-// cores.md R6 to R8.
+// Known bugs R6 to R8.
 #[test]
 fn late_and_repeated_answers_never_take_progress_back() {
     let mut host = Host::leader(3, 3, &[1, 1, 1, 2, 2]);
     host.propose(b"x");
     let table = [
-        // The first question is about 5, the end of the log when elected.
+        // The first probe is for index 5, the end of the log at the time of the election.
         (rejected(4, at(1, 1)), (0, 6, 0)),
         (rejected(5, at(1, 3)), (0, 4, 0)),
         (rejected(5, at(1, 3)), (0, 4, 0)),
         (accepted(5), (5, 8, 1)),
-        // Entries 6 and 7 are under way.
+        // Entries 6 and 7 are now in flight.
         (accepted(3), (5, 8, 1)),
         (rejected(3, at(1, 1)), (5, 8, 1)),
         (rejected(5, at(0, 0)), (5, 8, 1)),
         (accepted(0), (5, 8, 1)),
-        // They were lost. What is confirmed is where to start again.
+        // Both were lost, so probing restarts just after the match index.
         (rejected(7, at(2, 5)), (5, 6, 0)),
         (rejected(7, at(2, 5)), (5, 6, 0)),
         (rejected(5, at(0, 0)), (5, 6, 0)),
@@ -37,7 +38,8 @@ fn late_and_repeated_answers_never_take_progress_back() {
     }
 }
 
-/// A leader whose windows to its followers are full: two messages of one entry.
+/// Returns a cluster whose leader has filled its in-flight window to each follower with two
+/// single-entry messages.
 fn full_window() -> Cluster {
     let narrow = |config: &mut Config| {
         config.max_entries_per_message = 1;
@@ -52,7 +54,7 @@ fn full_window() -> Cluster {
     cluster
 }
 
-// cores.md R9.
+// Known bug R9.
 #[test]
 fn a_full_window_that_was_lost_recovers_with_the_next_heartbeat() {
     let mut cluster = full_window();
@@ -74,7 +76,7 @@ fn a_window_moves_on_whichever_answer_arrives() {
     let mut cluster = full_window();
     let leader = cluster.host(1);
     leader.taken();
-    // The answer to the second message says that the first arrived too.
+    // Acknowledging the second message implies that the first arrived too.
     leader.receive(2, 2, accepted(3));
     let indexes: Vec<_> = leader.taken().into_iter().map(first_index).collect();
     assert_eq!(indexes, [(2, 4), (2, 5)]);
@@ -89,8 +91,8 @@ fn first_index((to, _, body): (u64, u64, Body<Bytes>)) -> (u64, u64) {
     }
 }
 
-// cores.md R3: every order of three overlapping messages, each sent twice,
-// leaves the same log.
+// Known bug R3: three overlapping requests, each delivered twice, must produce the same log in any
+// order.
 #[test]
 fn reordered_and_repeated_appends_lose_nothing() {
     let messages = [

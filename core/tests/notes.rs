@@ -1,5 +1,5 @@
-//! What a server says about its decisions: each refusal and each step names its
-//! reason, as data.
+//! Tests for notes, the structured records in which a server reports each decision and its reason
+//! to an observer.
 
 use raftworks_core::{
     AppendRefusal, Body, CommitReason, Config, ElectionReason, Index, Message, Note, Observer,
@@ -10,7 +10,7 @@ use raftworks_core::{
 use crate::common::cluster::Cluster;
 use crate::common::{Bytes, accepted, append, at, request_vote, saved, vote, voters};
 
-/// Keeps what it hears.
+/// An observer that records every note.
 #[derive(Default)]
 struct Ear(Vec<Note>);
 
@@ -23,7 +23,7 @@ impl Observer for Ear {
 struct Watched(Server<Bytes, Ear>);
 
 impl Watched {
-    /// Server 1 of three, at term 3 with two entries.
+    /// Starts server 1 of three, in term 3 with two entries.
     fn start() -> Watched {
         let (config, disk) = (Config::new(ServerId(1)), saved(3, &[1, 3]));
         let server = Server::new(config, voters(3), disk, 1, Time(0));
@@ -57,7 +57,7 @@ impl Watched {
         self.settle();
     }
 
-    /// What it said since the last time, without the timers.
+    /// Drains the recorded notes, leaving out timer resets.
     fn said(&mut self) -> Vec<Note> {
         let mut notes = std::mem::take(&mut self.0.observer_mut().0);
         notes.retain(|note| !matches!(note, Note::TimerReset { .. }));
@@ -153,7 +153,7 @@ fn an_election_is_told_from_its_reason_to_its_end() {
     assert_eq!(watched.said(), [refused, granted, elected, noop]);
 }
 
-// §5.4.2: not committing is a decision too.
+// §5.4.2: the decision not to commit an entry is reported too.
 #[test]
 fn commits_and_withheld_commits_are_told() {
     let mut watched = Watched::elected();
@@ -237,7 +237,7 @@ fn every_new_election_timer_is_told_with_its_deadline() {
     expect(&mut watched, TimerReason::SteppedDown);
 }
 
-// §8, dissertation 6.3: what a client must know about a proposal whose leader is gone.
+// §8, dissertation §6.3: a client needs the outcome of a proposal even after its leader is deposed.
 #[test]
 fn a_proposal_can_be_asked_for_its_fate() {
     use ProposalStatus::{Committed, Compacted, Overwritten, Pending, Undecided};
@@ -262,7 +262,7 @@ fn a_proposal_can_be_asked_for_its_fate() {
     cluster.heartbeat_among(2, &[2, 3]);
     assert_eq!(fate(&mut cluster, 2, kept), Committed);
     assert_eq!(fate(&mut cluster, 2, lost), Overwritten { by: Term(2) });
-    // The log ends before it, with something newer.
+    // This index is past the end of the log, but an entry of a later term is committed before it.
     let beyond = at(1, 9);
     assert_eq!(fate(&mut cluster, 2, beyond), Overwritten { by: Term(2) });
     assert_eq!(fate(&mut cluster, 2, at(2, 9)), Undecided);

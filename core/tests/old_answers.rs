@@ -1,11 +1,13 @@
-//! Rounds are counted anew in each term, and reads in each start: what answers an older question
-//! must not be taken for the answer to a new one.
+//! Tests that a reply to an old request is not mistaken for a reply to a new one.
+//!
+//! The risk arises because round numbers restart in each term, and the read counter is lost when a
+//! server restarts.
 
 use raftworks_core::{Body, Config, Index, Mode, ReadKind, Round, ServerId};
 
 use crate::common::{Host, append, at, entries_after, saved};
 
-/// What a follower in term 2 answers to an AppendEntries of term 1 and round 82.
+/// Returns the reply of a follower in term 2 to an AppendEntries request from term 1, round 82.
 fn answer_to_an_old_question() -> Body<Vec<u8>> {
     let mut follower = Host::new(Config::new(ServerId(2)), 3, saved(2, &[1, 1, 1]), 7);
     let question = Body::AppendEntries {
@@ -29,8 +31,8 @@ fn an_answer_to_an_older_term_belongs_to_no_round() {
     assert_eq!(round, Round(0));
 }
 
-/// The same server leads again: the answer must not say that the follower lost what
-/// it acknowledged in this term, nor that it follows since a round that came later.
+/// After reelection, the leader must not conclude from the stale reply that the follower lost
+/// entries it acknowledged in this term, or that it acknowledged a later round.
 #[test]
 fn a_leader_that_was_elected_again_takes_no_old_answer_for_a_new_one() {
     let mut leader = Host::new(Config::new(ServerId(1)), 3, saved(1, &[1, 1, 1]), 1).elected();
@@ -62,8 +64,8 @@ fn a_leader_that_was_elected_again_takes_no_old_answer_for_a_new_one() {
     assert_eq!(acked(&leader).2, before.2);
 }
 
-/// A follower that was started anew asks again, and the answer to what it asked
-/// before arrives: it is not the answer to this question.
+/// A follower restarts and issues a new read. The reply to a read from before the restart must not
+/// complete it.
 #[test]
 fn an_answer_to_a_read_of_an_earlier_start_confirms_nothing() {
     let asked = |seed: u64| {

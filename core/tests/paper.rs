@@ -1,6 +1,6 @@
-//! The rules of the Raft paper, each as a behaviour that can be watched from
-//! outside. The names say what is expected; the comments name the section.
-//! How the rules survive disks, liars and chance is in the other test files.
+//! Black-box tests for the rules of the Raft paper. Each test cites the section that it covers.
+//!
+//! Disk faults, invalid messages and randomized schedules are tested separately.
 
 mod election;
 mod figures;

@@ -1,5 +1,5 @@
-//! What a caller can ask of a server, a log and a configuration without changing them, and
-//! how an application gets as much as it can do.
+//! Tests for the read-only accessors of servers, logs and configurations, and for the application's
+//! control over how many entries are applied.
 
 use raftworks_core::{
     Body, Config, Configuration, Index, Members, Output, Progress, Quorums, ReadKind, Round,
@@ -68,7 +68,7 @@ fn a_configuration_says_whether_it_has_witnesses() {
     assert!(Configuration::from(witness).has_witnesses());
 }
 
-/// Quorums of more than eight servers are counted in another way than smaller ones.
+/// Configurations with more than eight voters take a different code path from smaller ones.
 #[test]
 fn a_large_quorum_has_reached_what_the_last_of_it_has() {
     let ids: Vec<ServerId> = (1..=11).map(ServerId).collect();

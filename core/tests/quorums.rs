@@ -1,10 +1,12 @@
-//! Quorums against brute force over all subsets: majorities and other sizes,
-//! alone and joint, up to seven and seven voters, with witnesses among them.
-//! And what goes wrong with single-server changes that are not guarded.
+//! Checks quorum calculations against brute force over all subsets of servers.
+//!
+//! The tests cover majorities, flexible quorums, witnesses, and joint configurations of up to seven
+//! voters on each side. They also show that concurrent single-server changes can produce disjoint
+//! quorums.
 
 use raftworks_core::{Configuration, Index, Leave, Members, Quorums, ServerId};
 
-/// Servers as bits.
+/// A set of servers as a bit mask. Bit 0 is server 1.
 type Set = u32;
 
 fn ids(set: Set) -> Vec<ServerId> {
@@ -18,7 +20,7 @@ fn has(set: Set) -> impl Fn(ServerId) -> bool + Copy {
     move |id: ServerId| set >> (id.0 - 1) & 1 == 1
 }
 
-/// `count` servers from bit `first` on.
+/// Returns the set of `count` consecutive servers starting at bit `first`.
 fn span(first: u32, count: u32) -> Set {
     ((1 << count) - 1) << first
 }
@@ -26,7 +28,7 @@ fn span(first: u32, count: u32) -> Set {
 fn members(set: Set, quorums: Option<(usize, usize)>, witnesses: bool) -> Option<Members> {
     let mut members = Members::new(ids(set)).ok()?;
     if witnesses {
-        // The last one, where somebody else is left to keep the commands.
+        // Make the last voter a witness, provided that another voter remains to store the commands.
         let last = ids(set).pop().filter(|_| set.count_ones() > 1);
         members = members.with_witnesses(last.into_iter().collect()).ok()?;
     }
@@ -36,7 +38,8 @@ fn members(set: Set, quorums: Option<(usize, usize)>, witnesses: bool) -> Option
     }
 }
 
-/// Every configuration that is tried: both groups with every overlap.
+/// Returns simple and joint configurations with up to `max_voters` voters on each side, in every
+/// overlap. Each comes with the set of all its voters.
 fn configurations(most: u32) -> Vec<(Configuration, Set)> {
     let mut all = Vec::new();
     for now in 1..=most {
@@ -60,7 +63,8 @@ fn configurations(most: u32) -> Vec<(Configuration, Set)> {
     all
 }
 
-/// By the definition: more than half of each group, or the sizes it names.
+/// Returns whether `set` is a commit quorum (if `commit`) or an election quorum, by counting its
+/// voters on each side of the configuration.
 fn agrees(configuration: &Configuration, set: Set, commit: bool) -> bool {
     let groups = [configuration.members(), configuration.outgoing()];
     groups.into_iter().flatten().all(|members| {
@@ -79,7 +83,7 @@ fn agrees(configuration: &Configuration, set: Set, commit: bool) -> bool {
 fn quorums_and_votes_needed_are_those_of_brute_force() {
     let mut checked = 0_u64;
     for (configuration, everybody) in configurations(7) {
-        // For each set, the size of the smallest quorum that contains it.
+        // For each subset, the size of the smallest quorum that contains it.
         let size = 1_usize << (32 - everybody.leading_zeros());
         let mut smallest = vec![u32::MAX; size];
         for set in (0..size as Set).rev().filter(|set| set & !everybody == 0) {
@@ -107,7 +111,7 @@ fn quorums_and_votes_needed_are_those_of_brute_force() {
 
 #[test]
 fn a_quorum_has_what_its_index_says_and_nobody_is_missing_then() {
-    // Each voter has reached 0, 1, 2 or 3; all combinations.
+    // Try every assignment of the indexes 0 to 3 to the voters.
     for (configuration, everybody) in configurations(3) {
         let voters = ids(everybody);
         for combination in 0..4_u32.pow(voters.len() as u32) {
@@ -134,7 +138,8 @@ fn a_quorum_has_what_its_index_says_and_nobody_is_missing_then() {
     }
 }
 
-/// Two sets of these sizes that share nobody.
+/// Returns whether some `a` servers from `first_set` and some `b` servers from `second_set` are
+/// disjoint.
 fn disjoint(here: Set, a: u32, there: Set, b: u32) -> bool {
     let everybody = here | there;
     let subsets = |of: Set, size: u32| {
@@ -181,22 +186,23 @@ fn changes_in_one_step_are_safe_when_no_two_quorums_miss_each_other() {
             }
         }
     }
-    // Dissertation 4.1: one server more or less is always safe.
+    // Dissertation §4.1: adding or removing one server is always safe.
     for size in 1..=7 {
         let of = |count| members(span(0, count), None, false).expect("members");
         assert_eq!(of(size).disjoint_from(&of(size + 1)), None);
     }
-    // Figure 4.2: from three to five servers at once is not.
+    // Figure 4.2: going directly from three servers to five is unsafe.
     let three = members(span(0, 3), None, false).expect("members");
     let five = members(span(0, 5), None, false).expect("members");
     assert!(three.disjoint_from(&five).is_some());
 }
 
-/// Ongaro, 10 July 2015: each change is safe against its parent, and two that
-/// begin from one parent are not safe against each other when the parent has an
-/// even number of voters. This is what the guard in
-/// `change_waits_for_an_entry_of_the_term.txt` prevents; what happens without it
-/// is played in `unguarded_change_*.txt`.
+/// The single-server change bug that Ongaro reported on 10 July 2015. Each change overlaps with its
+/// parent configuration, but two changes to the same parent can have disjoint quorums if the parent
+/// has an even number of voters.
+///
+/// The transcript `change_waits_for_an_entry_of_the_term.txt` tests the fix, and
+/// `unguarded_change_*.txt` show the failure without it.
 #[test]
 fn siblings_of_an_even_parent_can_miss_each_other() {
     for size in 2..=7_u32 {

@@ -1,8 +1,8 @@
-//! Chance as a tester: one server that is told anything, clusters whose
-//! messages, disks and crashes follow random schedules, and logs that part in
-//! random places. `PROPTEST_CASES` asks for more cases than the few seconds'
-//! worth that run by default. A failure prints the smallest schedule that was
-//! found, and what each of its steps did.
+//! Property-based tests: arbitrary input to one server, random schedules of messages, writes and
+//! crashes in a cluster, and randomly diverging logs.
+//!
+//! The default run takes a few seconds. Set `PROPTEST_CASES` to run more cases. A failure prints
+//! the shrunk schedule and the effect of each step.
 
 mod cluster;
 mod logs;
@@ -11,13 +11,13 @@ mod world;
 
 use proptest::test_runner::Config;
 
-/// So many cases, unless the environment names a number.
+/// Returns a proptest configuration that runs `count` cases, unless `PROPTEST_CASES` overrides it.
 fn cases(count: u32) -> Config {
     let default = Config::default();
     let asked = std::env::var_os("PROPTEST_CASES").is_some();
     Config {
         cases: if asked { default.cases } else { count },
-        // A case worth keeping becomes a test with a name.
+        // Failures worth keeping become named tests instead of regression files.
         failure_persistence: None,
         ..default
     }

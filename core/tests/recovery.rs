@@ -1,6 +1,7 @@
-//! Restarts from every disk that a crash could leave while snapshots are taken,
-//! received and installed: no promise is broken, what was committed is there,
-//! and the server catches up with the leader.
+//! Crash recovery tests for taking, receiving and installing snapshots.
+//!
+//! A server is restarted from every disk state that a crash could leave. It must honor the messages
+//! it has sent, keep the committed entries, and catch up with the leader.
 
 use std::sync::Arc;
 
@@ -11,7 +12,7 @@ use raftworks_core::{
 
 use crate::common::{Bytes, DiskWrite, Host, Mail, append, at, saved, voters};
 
-/// The terms of what is, or will be, committed.
+/// The entry terms of the log that is eventually committed.
 const HISTORY: [u64; 9] = [2, 2, 2, 3, 5, 5, 5, 5, 5];
 
 fn term_at(index: Index) -> Term {
@@ -40,8 +41,8 @@ enum Step {
     TakesSnapshot(u64),
 }
 
-/// What happens to server 2: entries, a snapshot of its own, one that replaces
-/// its log, and one that its log has already.
+/// Returns the inputs to server 2: entries, a local snapshot, a received snapshot that replaces its
+/// log, and one that its log already covers.
 fn life() -> Vec<Step> {
     use Step::{Hears, TakesSnapshot};
     let (first, second) = (at(5, 6), at(5, 8));
@@ -49,7 +50,7 @@ fn life() -> Vec<Step> {
         Hears(1, 2, append(at(0, 0), &[2, 2, 2], 0)),
         Hears(1, 2, append(at(2, 3), &[], 3)),
         TakesSnapshot(3),
-        // These are of another history than the committed one.
+        // These entries conflict with the committed history.
         Hears(1, 4, append(at(2, 3), &[4, 4, 4], 3)),
         Hears(3, 5, part(first, 12, 0, 4)),
         Hears(3, 5, part(first, 12, 4, 4)),
@@ -63,8 +64,8 @@ fn life() -> Vec<Step> {
     ]
 }
 
-/// A write of which only so much took effect: the hard state, the snapshot,
-/// what is compacted, and some of the entries come one after the other.
+/// Returns every partial form of `write`. Its parts take effect in order: the hard state, the
+/// snapshot, the compaction, and then the entries one by one.
 fn torn(write: &DiskWrite) -> Vec<DiskWrite> {
     let mut parts = Vec::new();
     let mut part = DiskWrite {
@@ -75,7 +76,7 @@ fn torn(write: &DiskWrite) -> Vec<DiskWrite> {
         log: None,
     };
     parts.push(part.clone());
-    // An installation is one step; that the log goes with it is another.
+    // Installing the snapshot and discarding the log are separate steps.
     part.snapshot = match write.snapshot.as_deref() {
         Some(SnapshotWrite::Part {
             snapshot,
@@ -112,7 +113,7 @@ fn disks_after(host: &Host) -> Vec<Saved<Bytes>> {
     all
 }
 
-/// What a server that starts from this disk knows, against what was promised.
+/// Returns whether the restarted `server` still honors a message that it sent before the crash.
 fn keeps(server: &crate::common::Raft, promise: &Mail) -> bool {
     if server.term() != promise.term {
         return server.term() > promise.term;
@@ -135,7 +136,7 @@ fn keeps(server: &crate::common::Raft, promise: &Mail) -> bool {
                 || snapshot >= last.index
                 || partial.is_some_and(|(it, _)| it.last > *last)
         }
-        // Its entries will do as well.
+        // Having the entries that the snapshot covers is as good as having the snapshot.
         Body::InstallSnapshotReply { last, .. } => {
             snapshot >= last.index || server.log().term_at(last.index) == Some(last.term)
         }
@@ -143,7 +144,7 @@ fn keeps(server: &crate::common::Raft, promise: &Mail) -> bool {
     }
 }
 
-/// Exchanges everything between the two until nothing is left to say.
+/// Completes writes and delivers messages between two hosts until neither sends any more.
 fn exchange(one: &mut Host, other: &mut Host) {
     for _ in 0..200 {
         one.settle();
@@ -165,7 +166,7 @@ fn exchange(one: &mut Host, other: &mut Host) {
     panic!("they never fall silent");
 }
 
-/// A restarted server and a leader with the whole history agree in the end.
+/// Asserts that a server restarted from `disk` catches up with a leader that has the full history.
 fn catches_up(disk: &Saved<Bytes>) {
     let mut server = Host::start(2, 3, disk.clone());
     let mut leader = Host::start(3, 3, saved(9, &HISTORY));
@@ -183,7 +184,7 @@ fn catches_up(disk: &Saved<Bytes>) {
         theirs.last().index,
         "{disk:?}"
     );
-    // What it wrote since stands on what the first crash left behind.
+    // The writes since the restart, on top of the torn state, must survive a second restart.
     let again = Host::start(2, 3, server.disk.clone()).server;
     assert_eq!(again.log().last(), theirs.last(), "{disk:?}");
 }
@@ -230,8 +231,8 @@ fn a_crash_at_any_moment_of_any_snapshot_loses_nothing() {
     assert!(promises > 40 && disks > 150, "{promises} and {disks}");
 }
 
-/// A server that joins later does not know who took part at first: a snapshot of it
-/// would start others with no cluster at all.
+/// A joining server does not know the initial configuration. Any server restored from its snapshot
+/// would have no members.
 #[test]
 fn who_knows_no_configuration_takes_no_snapshot() {
     let joining = raftworks_core::Configuration::joining();

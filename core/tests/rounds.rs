@@ -1,5 +1,7 @@
-//! Rounds: every question of a leader says in which round it left, and every
-//! answer echoes it. What an answer confirms (reads, leases) is counted by them.
+//! Tests for heartbeat rounds, which confirm reads and leases.
+//!
+//! Every request from a leader carries a round number, and the reply echoes it. This tells the
+//! leader how recently each follower recognized it.
 
 use raftworks_core::{
     Body, Config, Configuration, Index, Members, ReadKind, ReadRefusal, ReadStatus, Round,
@@ -28,7 +30,7 @@ fn leader(voters: u64, learners: &[u64]) -> Host {
     Host::with(config, known, saved(0, &[]), 1).elected()
 }
 
-/// The round of the latest question.
+/// Returns the round of the latest AppendEntries request.
 fn round(host: &Host) -> Round {
     let mut rounds = host
         .sent
@@ -49,14 +51,14 @@ fn answer(round: Round) -> Body<Bytes> {
     }
 }
 
-/// The next heartbeat leaves; which round it begins.
+/// Sends the next heartbeat and returns the round that it starts.
 fn heartbeat(host: &mut Host) -> Round {
     host.time_out();
     host.settle();
     round(host)
 }
 
-// Dissertation 6.4.1: it begins when the question left, not when an answer came.
+// Dissertation §6.4.1: a lease starts when the request was sent, not when the reply arrived.
 #[test]
 fn a_lease_counts_from_the_question_that_was_answered() {
     let mut host = leader(3, &[]);
@@ -71,8 +73,7 @@ fn a_lease_counts_from_the_question_that_was_answered() {
     }
 }
 
-// Rounds that nobody answered are forgotten some day; then a lease begins with a
-// later one.
+// The leader eventually forgets unacknowledged rounds, so only a more recent one can start a lease.
 #[test]
 fn many_rounds_may_be_open_at_once() {
     let mut host = leader(3, &[]);
@@ -86,7 +87,7 @@ fn many_rounds_may_be_open_at_once() {
     }
 }
 
-// Learners are asked, too, and their answers neither confirm a read nor delay it.
+// Learners receive heartbeats too, but their replies neither confirm nor delay a read.
 #[test]
 fn answers_of_learners_confirm_nothing_and_delay_nothing() {
     let mut host = leader(3, &[4, 5]);
@@ -107,8 +108,7 @@ fn answers_of_learners_confirm_nothing_and_delay_nothing() {
     assert_eq!(host.reads, [(read, Ok(Index(1)))]);
 }
 
-// Who answered in an earlier round does not confirm a later one, and nobody
-// answers for another.
+// A reply to an earlier round does not confirm a later one, and duplicate replies count once.
 #[test]
 fn each_follower_answers_for_itself() {
     let mut host = leader(5, &[]);
@@ -124,7 +124,7 @@ fn each_follower_answers_for_itself() {
     assert_eq!(host.reads, [(read, Ok(Index(1)))]);
 }
 
-// One question serves for all reads that came before it left.
+// One round confirms all the reads that arrived before it was sent.
 #[test]
 fn reads_that_come_together_wait_for_one_round() {
     let mut host = leader(3, &[]);
@@ -141,7 +141,7 @@ fn reads_that_come_together_wait_for_one_round() {
     assert_eq!(waits(&host, later), before.next().next());
 }
 
-/// A leader with a lease, and when it ends.
+/// Returns a leader that holds a lease, and the time at which the lease expires.
 fn lease() -> (Host, Time) {
     let mut host = leader(3, &[]);
     let asked = heartbeat(&mut host);
@@ -167,7 +167,7 @@ fn a_lease_that_is_handed_on_or_switched_off_has_no_end() {
     host.server.reconfigure(config).expect("settings");
     assert_eq!(host.server.lease_until(), None);
     let (mut host, _) = lease();
-    // Server 3 has not confirmed anything, so that it is not asked yet.
+    // Server 3 has not acknowledged anything, so it is not sent TimeoutNow yet.
     let handed = host.server.transfer_leadership(host.now, ServerId(3));
     handed.expect("a transfer");
     assert_eq!(host.server.lease_until(), None);

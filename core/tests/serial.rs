@@ -1,4 +1,5 @@
-//! What travels and is stored, written and read back by `serde`: equal, or refused.
+//! Tests that messages and persistent state round-trip through `serde`, and that invalid
+//! configurations fail to deserialize.
 
 use std::sync::Arc;
 
@@ -10,7 +11,7 @@ use serde_json::{from_str, to_string};
 
 use crate::common::{Bytes, at, saved, voters};
 
-/// Everything that a set of members can have.
+/// Returns members that use every feature: learners, a witness, flexible quorums and an address.
 fn members() -> Members {
     let ids = |range: std::ops::RangeInclusive<u64>| range.map(ServerId).collect();
     let members = Members::new(ids(1..=5))
@@ -136,7 +137,7 @@ fn nobody_brings_members_that_no_constructor_makes() {
         let error = refused.expect_err(instead).to_string();
         assert!(error.contains(why), "{instead}: {error}");
     }
-    // One that is being replaced by nobody.
+    // A joint configuration with no incoming members is invalid.
     let joint = to_string(&snapshot().configuration).expect("JSON");
     let start = joint.find(r#""outgoing""#).expect("it is joint");
     let nobody = format!(r#"{{"members":null,{}"#, &joint[start..]);

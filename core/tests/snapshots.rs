@@ -1,5 +1,5 @@
-//! The edges of snapshots: what is just allowed and what is just not, what a witness is
-//! sent and what it knows, and which snapshots must stay readable.
+//! Edge-case tests for snapshots: validation limits, snapshots for witnesses, and which snapshots
+//! the application must keep readable.
 
 use std::sync::Arc;
 
@@ -36,7 +36,7 @@ fn whole(snapshot: &Arc<Snapshot>) -> Body<Bytes> {
     part(snapshot, 0, snapshot.size_bytes)
 }
 
-/// Server 2, which has one entry and knows it committed.
+/// Returns server 2 with one committed entry.
 fn follower() -> Host {
     let config = Config {
         max_snapshot_bytes: SIZE,
@@ -49,7 +49,7 @@ fn follower() -> Host {
     host
 }
 
-/// The answers to a part: how much is here, and whether it is installed.
+/// Returns the snapshot replies as `(bytes received, installed)`.
 fn replies(sent: Vec<(u64, u64, Body<Bytes>)>) -> Vec<(u64, bool)> {
     let reply = |body| match body {
         Body::InstallSnapshotReply {
@@ -91,7 +91,7 @@ fn what_no_leader_sends_is_refused() {
         assert_eq!(refused, Err(expected), "{snapshot:?}");
         assert_eq!(host.server.incoming_snapshot(), None);
     }
-    // One before the last index that there is goes on after it.
+    // The second-highest index is valid, because the log can still continue after it.
     let mut host = follower();
     host.receive(1, 2, whole(&snapshot(2, u64::MAX - 1, SIZE)));
     assert_eq!(host.server.commit_index(), Index(u64::MAX - 1));
@@ -108,7 +108,7 @@ fn a_part_without_bytes_is_answered_and_not_written() {
 #[test]
 fn a_snapshot_of_what_is_durable_is_answered_before_later_entries_are() {
     let mut host = follower();
-    // Entry 2 waits for the disk; the snapshot covers entry 1 only, which is on it.
+    // Entry 2 is still being written, but the snapshot covers only entry 1, which is durable.
     host.receive(1, 2, append(at(1, 1), &[2], 1));
     host.receive(1, 2, whole(&snapshot(1, 1, SIZE)));
     assert_eq!(host.unwritten.len(), 1);
@@ -121,7 +121,7 @@ fn a_snapshot_brings_a_former_witness_what_it_lacked() {
     host.receive(1, 2, whole(&snapshot(2, 4, SIZE)));
     host.settle();
     assert!(host.server.has_commands());
-    // What a witness is sent says nothing of its commands.
+    // A snapshot for a witness carries no state, so the server still lacks the commands.
     let mut host = follower();
     host.receive(1, 2, whole(&omitted(0)));
     host.settle();
@@ -131,7 +131,7 @@ fn a_snapshot_brings_a_former_witness_what_it_lacked() {
     assert_eq!(refused, Err(ReceiveError::BadSnapshot { offset: 0 }));
 }
 
-/// What a witness is sent, and of no bytes if it is right.
+/// Builds a snapshot for a witness. It is valid only if `size_bytes` is 0.
 fn omitted(size_bytes: u64) -> Arc<Snapshot> {
     Arc::new(Snapshot {
         omitted: true,
@@ -139,7 +139,7 @@ fn omitted(size_bytes: u64) -> Arc<Snapshot> {
     })
 }
 
-/// A state machine may have nothing to write: it is empty, or keeps its state itself.
+/// A snapshot can have zero bytes if the state machine is empty or persists its own state.
 #[test]
 fn a_snapshot_of_no_bytes_is_one_like_any_other() {
     let mut host = leader(voters(3));
@@ -189,8 +189,8 @@ fn no_older_snapshot_follows_a_newer_one() {
     }
 }
 
-/// A leader that keeps no entry that a snapshot covers, of two others: a voter that has
-/// everything, and server 3, which has nothing.
+/// Returns a leader that keeps no entries behind its snapshots. Server 2 is up to date and server 3
+/// has no entries.
 fn leader(known: Configuration) -> Host {
     let config = Config {
         trailing_entries: 0,
@@ -207,8 +207,7 @@ fn leader(known: Configuration) -> Host {
     host
 }
 
-/// The snapshots that leave for server 3 with the next heartbeat: their last index, and
-/// their size.
+/// Returns the last index and size of each snapshot sent to server 3 with the next heartbeat.
 fn snapshots_sent(host: &mut Host) -> Vec<(Index, u64)> {
     let begun = |(to, _, body)| match body {
         Body::InstallSnapshot { snapshot, .. } if to == 3 => {
@@ -263,11 +262,11 @@ fn what_this_server_is_receiving_stays_in_use() {
     assert_eq!(used, [&snapshot]);
 }
 
-/// What is compacted may be forgotten late, or never: the log has no gap all the same.
+/// The storage may compact late or never. The log on disk must have no gap either way.
 #[test]
 fn a_snapshot_beyond_what_is_written_leaves_no_gap_on_the_disk() {
     let mut host = follower();
-    // Both arrive before anything is polled.
+    // Deliver both messages before polling.
     host.try_receive(1, 2, append(at(1, 1), &[2, 2, 2], 1))
         .expect("entries");
     host.try_receive(1, 2, whole(&snapshot(2, 3, SIZE)))

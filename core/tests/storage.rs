@@ -1,4 +1,5 @@
-//! The test for storages: it lets good ones pass, and finds what is wrong with others.
+//! Tests that the storage conformance check accepts correct implementations and detects faulty
+//! ones.
 
 use std::sync::Arc;
 
@@ -9,7 +10,7 @@ use raftworks_core::{
 
 use crate::common::Bytes;
 
-/// A storage that does something else than it should with each write.
+/// An in-memory storage that passes each write through a corrupting function.
 struct Broken(Saved<Bytes>, fn(&mut Write, &mut Vec<Entry<Bytes>>));
 
 impl Storage<Bytes> for Broken {
@@ -27,7 +28,8 @@ impl Storage<Bytes> for Broken {
     }
 }
 
-/// After which write a storage is found out that changes writes like this, and by what.
+/// Runs the conformance check on a storage that applies `corrupt` to each write. Returns the write
+/// after which a mismatch was detected and the part of the state that differed.
 fn found(harm: fn(&mut Write, &mut Vec<Entry<Bytes>>)) -> Option<(WriteId, &'static str)> {
     let mut storage = Broken(Saved::default(), harm);
     match storage::check(&mut storage, |number| vec![number as u8]) {
@@ -40,7 +42,7 @@ fn found(harm: fn(&mut Write, &mut Vec<Entry<Bytes>>)) -> Option<(WriteId, &'sta
 #[test]
 fn good_storages_pass() {
     assert_eq!(found(|_, _| {}), None);
-    // Room may be given back later.
+    // A storage is allowed to postpone compaction.
     assert_eq!(found(|write, _| write.compact = None), None);
 }
 

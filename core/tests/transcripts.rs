@@ -1,10 +1,11 @@
-//! One small text per behaviour: what is done to a cluster (`>` lines), and
-//! everything that the servers decide and send (the other lines). A text is
-//! named after its behaviour; README.md beside them says which bug of a real
-//! library each one guards against.
+//! Golden-file tests. Each transcript is a short text file that covers one behavior.
 //!
-//! `RAFTWORKS_BLESS=1 cargo test -p raftworks-core transcripts::` writes
-//! the answers anew: read the difference before you believe it.
+//! Lines that start with `>` are commands to the cluster, and the other lines record the servers'
+//! decisions and messages. The README next to the transcripts maps them to bugs found in real Raft
+//! libraries.
+//!
+//! To regenerate the expected output, run
+//! `RAFTWORKS_BLESS=1 cargo test -p raftworks-core transcripts::` and review the diff.
 
 mod script;
 mod words;
@@ -60,8 +61,8 @@ fn every_bug_of_a_real_library_has_its_transcript() {
             let row = format!("| {letter}{number} |");
             let line = table.lines().find(|line| line.starts_with(&row));
             let line = line.unwrap_or_else(|| panic!("{row} is missing"));
-            // Each row names transcripts, scenarios or tests. The scenarios are looked
-            // for in the simulator's tests.
+            // A row names transcripts, scenarios or tests. The simulator's tests check that the
+            // scenarios exist.
             for name in line
                 .split('`')
                 .filter(|name| name.strip_suffix(".txt").is_some())

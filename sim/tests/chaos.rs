@@ -1,8 +1,8 @@
-//! Random clusters under random faults: no safety property fails, and when the
-//! faults end the cluster converges.
+//! Property tests that run random clusters under random faults. No safety property may fail, and
+//! the cluster must recover once the faults stop.
 //!
-//! `PROPTEST_CASES=10000 cargo test --release -p raftworks-sim chaos::no_property`
-//! runs ten thousand of them. A failure shrinks to a scenario, which it prints.
+//! A failure is shrunk and printed as a scenario. To run 10,000 cases, use
+//! `PROPTEST_CASES=10000 cargo test --release -p raftworks-sim chaos::no_property`.
 
 use std::sync::Arc;
 
@@ -13,9 +13,9 @@ use raftworks_sim::{
     MemberChange, MemberSettings, Quorums, ReadMode, Run, Selector, ServerId, Setting, Span, Time,
 };
 
-/// Faults happen until here; then everything is healed.
+/// Duration of the fault phase. All faults are healed at its end.
 const CHAOS_US: u64 = 6_000_000;
-/// How long a healed cluster has to agree.
+/// Time that the healed cluster has to recover.
 const CALM_US: u64 = 6_000_000;
 
 fn some_servers(servers: u64) -> impl Strategy<Value = Selector> {
@@ -45,7 +45,7 @@ fn fault(servers: u64) -> impl Strategy<Value = Action> {
     ]
 }
 
-/// Any change of one direction of some links, faults included.
+/// Generates a change to the latency, loss and duplication of some links, in one direction.
 fn weather(servers: u64) -> impl Strategy<Value = Action> {
     let latency = prop::sample::select(vec![2_000_u64, 30_000, 150_000]);
     let ppm = || prop::sample::select(vec![0_u32, 50_000, 300_000]);
@@ -59,7 +59,7 @@ fn weather(servers: u64) -> impl Strategy<Value = Action> {
         .prop_map(|(from, to, change)| Action::SetLink { from, to, change })
 }
 
-/// Some of the servers in each part, or nobody has said anything.
+/// Generates a random assignment of member roles, or `None` for the default membership.
 fn members(servers: u64) -> impl Strategy<Value = Option<MemberSettings>> {
     let parts = prop::collection::vec(0..8_u8, servers as usize);
     let sizes = (1..=servers as usize, 1..=servers as usize);
@@ -69,7 +69,7 @@ fn members(servers: u64) -> impl Strategy<Value = Option<MemberSettings>> {
             let those = all().filter(|(part, _)| wanted.contains(part));
             those.map(|(_, id)| id).collect()
         };
-        // 0 to 4 vote, 5 votes as a witness, 6 learns, 7 waits outside.
+        // 0 to 4: voter, 5: witness, 6: learner, 7: not a member.
         let mut settings = MemberSettings {
             voters: those(0..=5),
             witnesses: those(5..=5),
@@ -106,7 +106,7 @@ fn change(servers: u64) -> impl Strategy<Value = MemberChange> {
     ]
 }
 
-/// What an administrator and a reader do meanwhile.
+/// Generates a read, leadership transfer, membership change, snapshot or change of settings.
 fn maintenance_action(servers: u64) -> impl Strategy<Value = Action> {
     let who = move || some_servers(servers);
     let mode = prop::sample::select(vec![ReadMode::Index, ReadMode::Index, ReadMode::Lease]);
@@ -122,8 +122,8 @@ fn maintenance_action(servers: u64) -> impl Strategy<Value = Action> {
     ]
 }
 
-/// Every setting of the core, with values that leave it a chance. Stickiness stays
-/// on: servers that were removed without hearing of it would disturb for ever.
+/// Generates a Raft setting with a value that still allows progress. Stickiness is never disabled,
+/// because a server that missed its own removal would disrupt the cluster indefinitely.
 fn setting(servers: u64) -> impl Strategy<Value = Setting> {
     let backoff = prop::sample::select(vec![
         Backoff::Redraw,
@@ -173,8 +173,8 @@ fn setting(servers: u64) -> impl Strategy<Value = Setting> {
     ]
 }
 
-/// Each cluster draws which faults exist and how strong they are, and which
-/// features are on: a fixed profile finds less.
+/// Generates cluster settings. Each cluster gets its own mix of faults and features (swarm
+/// testing), which finds more bugs than a fixed profile.
 fn cluster() -> impl Strategy<Value = ClusterSettings> {
     let loss = prop::sample::select(vec![0, 20_000, 100_000, 300_000]);
     let duplicate = prop::sample::select(vec![0, 0, 100_000, 400_000]);
@@ -234,7 +234,7 @@ fn step(time_us: u64, action: Action) -> Step {
 
 fn chaos() -> impl Strategy<Value = Scenario> {
     (cluster(), any::<u64>()).prop_flat_map(|(cluster, seed)| {
-        // Without stickiness, who is removed disturbs the others for ever.
+        // Without stickiness, a removed server could disrupt the others indefinitely.
         let maintenance = if cluster.options.stickiness { 30 } else { 0 };
         let servers = cluster.servers;
         let any_fault = prop_oneof![6 => fault(servers), 1 => weather(servers)];
@@ -277,12 +277,12 @@ fn chaos() -> impl Strategy<Value = Scenario> {
     })
 }
 
-/// A disk this slow leaves no time to win an election within its timeout.
+/// Returns whether the disks are fast enough to win an election within the election timeout.
 fn can_make_progress(cluster: &ClusterSettings) -> bool {
     cluster.disk.max_us <= 20_000
 }
 
-/// `PROPTEST_CASES` many clusters; a thousand, when nothing is said.
+/// Returns a proptest configuration that runs 1,000 cases, unless `PROPTEST_CASES` overrides it.
 fn cases() -> ProptestConfig {
     let asked = std::env::var_os("PROPTEST_CASES").is_some();
     let usual = ProptestConfig::default();
@@ -320,7 +320,7 @@ proptest! {
 proptest! {
     #![proptest_config(ProptestConfig { max_shrink_iters: 4_000, ..ProptestConfig::default() })]
 
-    /// Any way of getting to a moment gives the same cluster.
+    /// Seeking by event index or by time must reach the same state as running straight through.
     #[test]
     fn every_way_to_a_moment_leads_to_the_same_digest(
         scenario in chaos(),
@@ -345,8 +345,8 @@ proptest! {
     }
 }
 
-/// What the first test found. Server 1, once a witness, votes again without the
-/// commands; without a refusal, server 3 would leave it alone, and nobody could lead.
+/// Regression test for a failure found by fuzzing. Server 1, a former witness, becomes a voter
+/// without having the commands. Removing server 3 must be refused, or no server could lead.
 #[test]
 fn nobody_leaves_a_cluster_to_a_former_witness() {
     let client = "client pause 0s..1ms timeout 300ms\n".repeat(2);

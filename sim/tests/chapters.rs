@@ -1,5 +1,7 @@
-//! The chapters of the course: what each of them has, and that it comes to its end whatever
-//! the reader chooses. That they come out with many seeds is tested with all scenarios.
+//! Tests that each tutorial chapter has the required elements and runs to its end whatever the user
+//! chooses.
+//!
+//! The scenario tests also run every chapter with many seeds.
 
 use std::sync::Arc;
 
@@ -7,7 +9,7 @@ use raftworks_sim::scenario::{Order, Topic};
 use raftworks_sim::{Caption, EventKind, Run, Scenario};
 
 const LANGUAGE: &str = "de";
-/// What is shown large must be short.
+/// Maximum length of a caption's first sentence, which is shown as a headline.
 const MAX_HEADLINE_CHARS: usize = 60;
 
 fn chapters() -> Vec<(String, Arc<Scenario>)> {
@@ -20,7 +22,7 @@ fn chapters() -> Vec<(String, Arc<Scenario>)> {
     chapters.map(read).collect()
 }
 
-/// The first sentence of a text.
+/// Returns the first sentence of `text`.
 fn headline(text: &str) -> &str {
     let end = text.find(['.', '?', '!']).map_or(text.len(), |end| end + 1);
     &text[..end]
@@ -65,9 +67,10 @@ fn every_chapter_has_what_a_chapter_needs() {
     }
 }
 
-/// What a reader sees who does these things when they are invited: for each the place of the
-/// server among those that they can choose. Whatever comes then is the scenario's own choice;
-/// the number of servers that could have been chosen there comes back, too.
+/// Plays a chapter, accepting each invitation with the next of `choices`, an index into the servers
+/// on offer. Once `choices` runs out, the scenario's default actions apply.
+///
+/// Returns the captions shown and the number of options at the first unanswered invitation.
 fn told(chapter: &Arc<Scenario>, choices: &[usize]) -> (Vec<Caption>, Option<usize>) {
     let mut run = Run::new(Arc::clone(chapter), chapter.seed);
     let (mut told, mut choices, mut next) = (Vec::new(), choices.iter(), None);
@@ -92,8 +95,8 @@ fn told(chapter: &Arc<Scenario>, choices: &[usize]) -> (Vec<Caption>, Option<usi
     (told, next)
 }
 
-/// Any server that can be chosen, at every invitation: all texts come, and every bet can be won
-/// and lost.
+/// Tries every server at every invitation. All captions must appear, and every bet must be possible
+/// both to win and to lose.
 #[test]
 fn every_chapter_comes_to_its_end_whatever_the_reader_chooses() {
     for (name, chapter) in chapters() {
@@ -120,8 +123,8 @@ fn every_chapter_comes_to_its_end_whatever_the_reader_chooses() {
     }
 }
 
-/// A bet on rings is fair when they can be told apart: whoever runs out first does so well
-/// before the next.
+/// A bet on which election timer fires first is fair only if the earliest deadline is visibly ahead
+/// of the next.
 #[test]
 fn who_looks_at_the_rings_can_know() {
     let mut bets = 0;

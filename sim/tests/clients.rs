@@ -1,5 +1,5 @@
-//! Clients of every kind do what they say, and their sessions hold: whatever is
-//! sent twice, given up or retried has at most one effect.
+//! Tests for simulated clients and their sessions. A request that is duplicated, retried or
+//! abandoned must take effect at most once.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,7 +16,8 @@ fn run(text: &str) -> Run {
     Run::new(scenario, seed)
 }
 
-/// Runs to this time, and hands every effect over with its time.
+/// Runs until `until_us`, passing each effect and its time to `on_effect`. Asserts that no property
+/// was violated.
 fn watch(run: &mut Run, until_us: u64, mut see: impl FnMut(u64, &Effect)) {
     while run.next_event_by(Time(until_us)).is_some() {
         if let Some(event) = run.world().last_event() {
@@ -37,7 +38,7 @@ fn act(run: &mut Run, words: &str) -> Option<Skipped> {
     }
 }
 
-/// The reader asks, and gets an answer.
+/// Submits a request from the user's client and runs until the response arrives.
 fn ask(run: &mut Run, words: &str) -> Answer {
     assert_eq!(act(run, words), None, "{words}");
     let done = run.world().clients()[0].completed();
@@ -172,8 +173,8 @@ fn an_open_loop_asks_without_answers_up_to_its_bound() {
         }
     }
     assert_eq!(most, 5);
-    // While there are answers, a request every millisecond, or none for want
-    // of room; without followers, none.
+    // The client sends one request per millisecond while it has capacity. With the followers down,
+    // no responses arrive and it stops sending.
     assert!(asked.len() > 100, "{}", asked.len());
     assert!(asked.iter().all(|&at| at < 2_000_000));
     let answers = run.world().hosts().iter().map(|host| {
@@ -220,7 +221,7 @@ fn shares_of_operations_come_out() {
         keys.len() > 5 && keys.contains("x") && keys.contains("k20"),
         "{keys:?}"
     );
-    // The second client only reads, so that its session is never written.
+    // The second client only reads, so it never creates a session.
     let mut sessions = run.world().hosts()[0].store().sessions();
     assert!(sessions.all(|(id, _)| id.0 == 1));
 }
@@ -235,7 +236,7 @@ fn without_retry_silence_is_the_end_of_an_operation() {
             gave_up += 1;
             assert!(at > 1_000_000);
         }
-        // Before there is a leader, whoever is asked refuses.
+        // Ignore retries at startup, when every server refuses because there is no leader yet.
         Effect::Retried { .. } if at > 1_000_000 => retried += 1,
         _ => {}
     });
@@ -272,8 +273,8 @@ fn what_is_sent_twice_or_given_up_has_one_effect_or_none() {
     }
 }
 
-/// A client beside a server is on its side of a cut: it gets no answer where that server
-/// has no majority, and is answered when the cut is mended.
+/// A client colocated with a server shares that server's side of a partition. On the minority side
+/// it gets no responses until the partition heals.
 #[test]
 fn a_client_stays_on_the_side_of_its_server() {
     let text = "servers 5\nuntil 5s\nclient near 2 pause 100ms\nclient near 3 pause 100ms\n\

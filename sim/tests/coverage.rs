@@ -1,5 +1,5 @@
-//! What the shipped scenarios exercise, all together: the parts of Raft that no
-//! scenario reaches are few, and known.
+//! Tests for the coverage counters, and a check that the bundled scenarios together exercise every
+//! property and most Raft decisions.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -38,7 +38,7 @@ fn what_happens_is_counted() {
     assert!(of("message", "append", "receiver-down") > 0);
     let events = coverage.items().filter(|item| item.group == "event");
     assert_eq!(events.map(|item| item.count).sum::<u64>(), world.events());
-    // What left has arrived, got lost, or is on its way.
+    // Every sent message was delivered, was lost, or is still in flight.
     let mut sent = 0;
     let mut ended = 0;
     for item in coverage.items().filter(|item| item.group == "message") {
@@ -51,7 +51,7 @@ fn what_happens_is_counted() {
     assert_eq!(sent, ended + world.flights().count() as u64);
 }
 
-/// A run that is repeated from a checkpoint counts what it would have counted.
+/// Replaying from a checkpoint must produce the same counts as the original run.
 #[test]
 fn a_seek_counts_nothing_twice() {
     let text = "servers 3\nuntil 20s\nclient pause 1ms..2ms timeout 300ms\n";

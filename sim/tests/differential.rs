@@ -1,13 +1,13 @@
-//! A second opinion on the second opinion: after every event of small random
-//! clusters, every property is judged anew by the simplest code there is, over whole
-//! logs and the whole history, and must come out as the incremental checks say, in
-//! both directions.
+//! Differential tests for the incremental property checkers.
 //!
-//! Half of the runs follow all rules of Raft, with crashes, snapshots, changes of
-//! members and witnesses; nothing may be found in them. In the other half one rule is
-//! off: both must find the same properties broken, first after the same event.
+//! After every event in a small random cluster, a naive checker evaluates the properties from
+//! scratch over full logs and the whole history. The two checkers must report the same violations.
 //!
-//! I19, I21, I22 and I23 are about clients and warnings; they have their own tests.
+//! With all Raft rules enabled, neither may report anything, despite crashes, snapshots, membership
+//! changes and witnesses. With one rule disabled, both must report the same properties at the same
+//! event.
+//!
+//! I19 (a warning), I21 to I23 (client guarantees) and I24 (aborted runs) are not compared here.
 
 mod naive;
 mod plain;
@@ -20,7 +20,8 @@ use naive::Naive;
 use raftworks_sim::fuzz::swarm::{self, Profile};
 use raftworks_sim::{Property, Rule, Scenario, Setting, World};
 
-/// Enough for elections, commits, snapshots and changes, and short logs.
+/// Enough events for elections, commits, snapshots and membership changes, while keeping logs
+/// short.
 const MAX_EVENTS: u64 = 600;
 
 const PROFILE: Profile = Profile {
@@ -29,13 +30,14 @@ const PROFILE: Profile = Profile {
     membership: true,
 };
 
-/// How many seeds; `DIFFERENTIAL_SEEDS=2000` asks for more.
+/// Returns the number of seeds to run: `DIFFERENTIAL_SEEDS` if it is set, or else `default`.
 fn seeds(usually: u64) -> u64 {
     let asked = std::env::var("DIFFERENTIAL_SEEDS").ok();
     asked.and_then(|text| text.parse().ok()).unwrap_or(usually)
 }
 
-/// What both see, by the time that either sees anything.
+/// Runs until either checker finds a violation. Returns the properties reported by the incremental
+/// checker, those reported by the naive checker, and the number of events.
 fn both(scenario: Scenario, seed: u64) -> (BTreeSet<&'static str>, BTreeSet<&'static str>, u64) {
     let mut world = World::new(Arc::new(scenario), seed);
     let mut naive = Naive::new(&world);
@@ -72,7 +74,7 @@ fn nothing_is_found_where_all_rules_are_followed() {
     assert!(events > 5_000, "only {events} events");
 }
 
-/// A rule of the algorithm, each in its turn.
+/// Returns the Raft rule to disable for `seed`, cycling through all of them.
 fn rule(seed: u64) -> Rule {
     let rules: Vec<Rule> = Rule::all()
         .into_iter()

@@ -1,7 +1,8 @@
-//! The golden digests again, by the simulator alone: what a debug build, a release
-//! build and WebAssembly (`view/tests/digests.rs`, which can write them anew) agree on.
+//! Checks the simulator against the golden digests, on which debug, release and WebAssembly builds
+//! must all agree.
 //!
-//! `cargo test --release -p raftworks-sim --test digests` is the release build's part.
+//! The digest test of the view crate covers WebAssembly and can regenerate the golden file. To
+//! check a release build, run `cargo test --release -p raftworks-sim --test digests`.
 
 mod files;
 
@@ -13,14 +14,15 @@ use raftworks_sim::{Event, EventKind, Run, Scenario, World};
 
 const GOLDEN: &str = include_str!("../../view/tests/digests.txt");
 
-/// What links and digests call a file: a chapter goes without its number.
+/// Returns the key of a scenario file in URLs and digests. Chapters lose their directory and
+/// number.
 fn key_of(name: &str) -> &str {
     let chapter = name.strip_prefix("chapters/");
     let key = chapter.and_then(|chapter| chapter.split_once('-'));
     key.map_or(name, |(_, key)| key)
 }
 
-/// How many events a run has, and its digest.
+/// Runs the scenario `key` with `seed` and returns its event count and digest.
 fn repeat(key: &str, seed: u64) -> (u64, String) {
     if key == "swarm" {
         let outcome = swarm::run(seed, &swarm::Profile::default());
@@ -38,7 +40,7 @@ fn repeat(key: &str, seed: u64) -> (u64, String) {
 #[test]
 fn this_build_gets_the_events_that_every_build_gets() {
     let mut keys = BTreeSet::new();
-    // The world without Raft is no part of the simulator.
+    // The CRDT comparison is not part of the simulator.
     for line in GOLDEN.lines().filter(|line| !line.starts_with("worlds ")) {
         let words: Vec<&str> = line.split(' ').collect();
         let [key, seed, events, digest] = words[..] else {
@@ -59,7 +61,7 @@ fn this_build_gets_the_events_that_every_build_gets() {
     }
 }
 
-/// Whatever happened before on this machine: a run depends on nothing else.
+/// A run must not depend on anything that ran earlier in the process.
 #[test]
 fn a_seed_that_is_run_twice_gives_the_same_twice() {
     for seed in 1_000..1_010 {
@@ -67,8 +69,8 @@ fn a_seed_that_is_run_twice_gives_the_same_twice() {
     }
 }
 
-/// Whether events tell their packets changes nothing in the run; and whoever compares
-/// with the specification gets them.
+/// Omitting packets from events must not change the run. Refinement checking needs the packets, so
+/// it overrides the setting.
 #[test]
 fn packets_that_are_left_out_change_nothing() {
     let profile = swarm::Profile::default();

@@ -1,5 +1,4 @@
-//! What an editor needs of the language: all errors of a text, a tidy text, and
-//! what could stand where somebody types.
+//! Tests for editor support in the scenario language: error reporting, formatting and completion.
 
 use raftworks_sim::Scenario;
 use raftworks_sim::scenario::{ParseError, complete, format};
@@ -21,7 +20,7 @@ fn every_line_tells_its_first_error() {
     );
 }
 
-/// A line that uses what an unreadable line decides is not to blame.
+/// An error in one line must not cause follow-on errors in the lines that depend on it.
 #[test]
 fn what_an_unreadable_line_decides_is_not_known() {
     assert_eq!(places("servers 3O\nat 1s crash 7\n"), [(1, 9)]);
@@ -73,7 +72,7 @@ fn a_text_is_tidied_and_keeps_what_its_author_wrote() {
     assert_eq!((error.line, error.column), (1, 6));
 }
 
-/// All files of the house are tidy.
+/// The bundled scenario files must already be formatted.
 #[test]
 fn the_scenario_files_are_tidy() {
     for (name, text) in crate::files::scenario_files() {

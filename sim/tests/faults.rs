@@ -1,4 +1,5 @@
-//! Each fault does what it says, is recorded, and can be undone.
+//! Tests for the common faults (crashes, pauses, cut links and manipulated messages): their
+//! effects, how they are recorded, and how they are undone.
 
 use std::sync::Arc;
 
@@ -20,7 +21,7 @@ fn run_to(text: &str, time_us: u64) -> Run {
     run
 }
 
-/// Does it now. Says why it changed nothing, if it did not.
+/// Performs an action at the current time. Returns the reason if it was skipped.
 fn act(run: &mut Run, words: &str) -> Option<Skipped> {
     let at = run.world().now();
     let event = run
@@ -36,7 +37,7 @@ fn leader(run: &Run) -> ServerId {
     run.world().leader().expect("a leader")
 }
 
-/// Steps until it is so.
+/// Steps until `condition` holds. Panics after 20,000 events.
 fn until(run: &mut Run, what: &str, so: impl Fn(&Run) -> bool) {
     for _ in 0..20_000 {
         if so(run) {
@@ -47,7 +48,7 @@ fn until(run: &mut Run, what: &str, so: impl Fn(&Run) -> bool) {
     panic!("{what} never happened");
 }
 
-/// A message of this kind that is on its way.
+/// Returns an in-flight message of the given kind, if there is one.
 fn on_the_way(run: &Run, kind: MessageKind) -> Option<MessageId> {
     let mut flights = run.world().flights();
     flights
@@ -57,8 +58,8 @@ fn on_the_way(run: &Run, kind: MessageKind) -> Option<MessageId> {
 
 #[test]
 fn a_vote_really_waits_for_its_write() {
-    // The disk takes longer than the message: the request arrives at 10 ms, the
-    // vote leaves at 60 ms.
+    // The disk is slower than the network: the request takes 10 ms to arrive, and the vote is sent
+    // 50 ms after that.
     let mut run = run("servers 3\nlatency 10ms\ndisk 50ms\nat 1ms timeout 1\n");
     until(&mut run, "a vote", |run| {
         on_the_way(run, MessageKind::RequestVoteReply).is_some()
@@ -67,7 +68,7 @@ fn a_vote_really_waits_for_its_write() {
         .world()
         .flights()
         .find(|f| f.id.kind == MessageKind::RequestVoteReply);
-    // The candidate's own request waited for its own write, too.
+    // The candidate's request also waited 50 ms for the candidate's own write.
     assert_eq!(
         flight.expect("a vote").sent_at,
         Time(1_000 + 50_000 + 10_000 + 50_000)
@@ -168,8 +169,8 @@ fn a_paused_server_does_nothing_and_then_all_that_was_due() {
     assert!(run.world().violations().is_empty());
 }
 
-/// A message that comes to a paused server is no event, so that it must not be
-/// announced as one: a seek by time would go too far.
+/// A message arriving at a paused server is not an event. If `next_time` reported it, seeking by
+/// time would overshoot.
 #[test]
 fn the_next_event_is_announced_for_its_time_also_during_a_pause() {
     let text = "seed 3\nduplicate 40%\nclient\nat 1s pause 5\nat 3s resume 5";
@@ -194,7 +195,7 @@ fn one_direction_is_cut_and_the_other_works() {
     assert!(
         world.link(other, id).expect("a link").cut && !world.link(id, other).expect("a link").cut
     );
-    // The follower hears the leader and stays calm; the leader hears nothing.
+    // The follower still receives heartbeats and starts no election, although its replies are lost.
     let before = run.world().host(other).expect("a host").node().term();
     run.seek_time(Time(2_000_000));
     assert_eq!(
@@ -311,7 +312,7 @@ fn a_client_survives_the_leader_and_its_write_has_no_second_effect() {
         let log = host.node().log();
         let mut latest = 0;
         for entry in log.range(Index(1), host.node().last_applied()) {
-            // A repetition may be in the log twice; the session lets it act once.
+            // A retried command may appear in the log twice, but the session applies it only once.
             latest = entry
                 .command()
                 .map_or(latest, |command| latest.max(command.sequence()));
@@ -321,8 +322,8 @@ fn a_client_survives_the_leader_and_its_write_has_no_second_effect() {
     }
 }
 
-/// What a million seeds of a swarm found: a full queue is answered in one instant, and
-/// links repeat some of the answers.
+/// Regression test found by fuzzing a million seeds. A resumed server replies to its whole backlog
+/// in one instant, and the links duplicate some replies. This is not a message storm.
 #[test]
 fn answers_to_all_that_waited_for_a_paused_server_are_no_storm() {
     let client = "client pause 1250us..5ms timeout 1s keys 1 hot reads 60% index cas 20% retry off duplicate 10% abandon 5%\n";
@@ -359,8 +360,8 @@ fn a_flooded_link_stops_the_run_with_a_finding() {
 
 #[test]
 fn a_run_that_stands_still_is_stopped_with_a_finding() {
-    // Nothing takes any time: two servers that are asked and answered at one
-    // instant, by a client that never waits.
+    // With zero latency, zero disk time and a client that never pauses, simulated time cannot
+    // advance.
     let text = "servers 1\nlatency 0ms\ndisk 0ms\nclient pause 0ms timeout 1s\n";
     let mut run = run(text);
     while run.moment() < 100_000 && run.step_forward().is_some() {}
@@ -391,8 +392,8 @@ fn acting_in_the_past_makes_another_run_and_replay_gives_the_same() {
     assert!(again.marks().eq(run.marks()));
 }
 
-/// A server that is being added applies old entries before its log says who is in
-/// the cluster. A snapshot of that moment could not say it either, so none is taken.
+/// A joining server applies old entries before it receives any configuration. A snapshot at that
+/// point would have no members, so it is refused.
 #[test]
 fn a_server_that_knows_of_no_configuration_takes_no_snapshot() {
     let text = "servers 4\nuntil 3s\nmembers 1 2 3\noption batch 1\noption catch-up off\n\

@@ -1,5 +1,6 @@
-//! A majority is gone for ever, and an operator forces the members on who is left: what is lost
-//! is told, and nothing else is called wrong.
+//! Tests for forcing a new configuration onto the survivors after a majority is permanently lost.
+//!
+//! The checker must report any lost committed entries, without raising unrelated violations.
 
 use std::sync::Arc;
 
@@ -68,7 +69,8 @@ fn where_nothing_is_lost_nothing_is_violated() {
     assert!(all_kept > 10, "only {all_kept}");
 }
 
-/// Who was locked out is not taken in again, and the server that is asked to goes on.
+/// Forcing a previously excluded server back in is refused, and the server that refuses keeps
+/// running.
 #[test]
 fn what_is_refused_stops_nobody() {
     let run = at_the_end("at 5s force members 1 3 on 1\n", 1);

@@ -1,5 +1,7 @@
-//! The history of real runs: it is complete, the order of the log explains it, and a
-//! search that knows nothing of the log agrees.
+//! Tests for the client history recorded during a run.
+//!
+//! The history must be complete, log order must be a valid linearization of it, and a search that
+//! ignores the log must reach the same verdict.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -8,7 +10,7 @@ use raftworks_sim::check::history::{End, Investigation};
 use raftworks_sim::check::linearizability::{Search, Step, Verdict};
 use raftworks_sim::{Detail, Invocation, Outcome, Property, Run, Scenario, Time, Told};
 
-/// Clients of every kind, and faults.
+/// A scenario with every kind of client and several faults.
 const BUSY: &str = "servers 5\nloss 5%\nduplicate 10%\noption snapshots 40\n\
     option lease drift 1%\noption pre-vote on\n\
     client pause 0ms..20ms timeout 80ms keys 4 zipf reads 30% log cas 40% duplicate 40% abandon 10%\n\
@@ -113,8 +115,8 @@ fn the_history_travels_in_time_with_the_run() {
     assert!(run.world().history().records().eq(&early));
 }
 
-/// Reads without any promise are not judged, and their clients are told so. Judged
-/// like others, they would be found out.
+/// Stale reads guarantee nothing, so the checker skips them. Checked like other reads, this one
+/// would violate linearizability.
 #[test]
 fn a_stale_read_would_be_found_if_it_promised_anything() {
     let text = "servers 3\nseed 4\nuntil 4s\nwhen leader name leader as old\n\
@@ -153,8 +155,8 @@ fn a_stale_read_would_be_found_if_it_promised_anything() {
     assert_eq!(looked, 2, "the stale read is not judged");
 }
 
-/// A leader that nobody follows any more answers a read from its own state, since
-/// it does not ask whether it still leads.
+/// Returns a scenario in which a deposed leader serves a read from its own state without confirming
+/// its leadership.
 fn unconfirmed(first: &str, second: &str) -> String {
     format!(
         "rule confirm-reads off\nservers 3\nlatency 10ms\ndisk 1ms\n\
@@ -190,8 +192,8 @@ fn a_broken_rule_is_found_by_the_log_and_confirmed_by_the_search() {
     assert_eq!(world.linearizability(10_000).told, Told::NotLinearizable);
 }
 
-/// The same, but the old value and the new one are equal: the log does not explain
-/// the answer, and no client could tell.
+/// The deposed leader's stale value happens to equal the new one. Log order does not explain the
+/// read, but the history is still linearizable.
 #[test]
 fn a_broken_rule_that_no_client_can_see_is_a_false_suspicion() {
     let run = run_to(&unconfirmed("1", "1"), 4, 4_000_000);
@@ -207,8 +209,8 @@ fn a_broken_rule_that_no_client_can_see_is_a_false_suspicion() {
     assert_eq!(verdict.searched.len(), 1, "the log is no proof for x");
 }
 
-/// A leader that steps down calls a write failed, which the next one commits. The log
-/// explains nothing then, and clients can tell as soon as anybody reads.
+/// A leader that steps down reports a write as failed, and the next leader commits it.
+/// Linearizability is violated as soon as a client reads the value.
 #[test]
 fn what_is_called_failed_must_not_be_read() {
     let text = "servers 3\nrule step-down-is-no-failure off\nlatency 10ms\ndisk 20ms\n\
@@ -235,7 +237,7 @@ fn what_is_called_failed_must_not_be_read() {
     assert_eq!(failed.count(), 1, "the write, and nothing else");
 }
 
-/// State machines without sessions do what is sent twice twice.
+/// Without sessions, a state machine applies a duplicated command twice.
 #[test]
 fn a_state_machine_without_sessions_is_found_out() {
     let text = "servers 3\nrule apply-once off\n\
@@ -247,8 +249,8 @@ fn a_state_machine_without_sessions_is_found_out() {
         violations.filter(move |v| v.property == property).count()
     };
     assert!(of(Property::ExactlyOnce) > 0);
-    // The order of the log, with every command once, explains no answer after that
-    // repetition, and neither does any other order.
+    // After a duplicate is applied, no order that contains each command once can explain the
+    // responses, so linearizability may fail too.
     assert!(world.violations().iter().all(|violation| matches!(
         violation.property,
         Property::ExactlyOnce | Property::Linearizability

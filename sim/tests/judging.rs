@@ -1,5 +1,5 @@
-//! Expectations: each form comes out and does not come out, and the verdict says
-//! what was seen instead, at the moment that decided it.
+//! Tests for scenario expectations, with passing and failing cases. A failure must report the state
+//! observed when the result was decided.
 
 use std::sync::Arc;
 
@@ -7,8 +7,8 @@ use raftworks_core::Time;
 use raftworks_sim::scenario::{Judge, Verdict};
 use raftworks_sim::{Run, Scenario};
 
-/// Three servers, of which server 1 leads from about 50 ms on; its write is
-/// applied everywhere before 1 s, and it is down from 2 s on.
+/// Three servers. Server 1 leads from about 50 ms, its write is applied everywhere before 1 s, and
+/// it crashes at 2 s.
 const CLUSTER: &str = "servers 3
 until 4s
 at 20ms timeout 1
@@ -20,7 +20,7 @@ fn verdict(expectation: &str, until: Option<Time>) -> Verdict {
     verdict_in(&format!("{CLUSTER}{expectation}\n"), until)
 }
 
-/// On the last expectation of this text.
+/// Runs the scenario `text` and returns the result of its last expectation.
 fn verdict_in(text: &str, until: Option<Time>) -> Verdict {
     let scenario = Arc::new(Scenario::parse(text).expect(text));
     let until = until.unwrap_or(scenario.until);
@@ -138,7 +138,7 @@ fn each_property_that_failed_instead_is_named_once() {
     }
 }
 
-/// Nobody saw what happened after the end, so nothing is known of it.
+/// An expectation cannot pass if it depends on a time after the run stopped.
 #[test]
 fn what_a_run_did_not_reach_does_not_hold() {
     let half = Some(Time(1_500_000));
@@ -172,12 +172,12 @@ fn verdicts_come_in_the_order_of_lines_with_the_printed_text() {
     );
 }
 
-/// Two logs agree on an entry and not on the one before it.
+/// Initial logs that violate Log Matching: they agree at index 2 but not at index 1.
 const UNSOUND: &str = "servers 3\nuntil 100ms\nlog 1: 1 3\nlog 2: 2 3\nlog 3: term 3\n";
 
 #[test]
 fn an_expected_violation_is_no_fault_and_any_other_is() {
-    // What is expected must fail; that it may is not enough.
+    // The expected property must actually fail. Those listed after `also` are merely tolerated.
     for (expectation, holds, is_fault) in [
         ("expect violates log-matching by 1ms", true, false),
         ("expect violates \"Log Matching\" by 100ms", true, false),

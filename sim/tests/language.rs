@@ -1,5 +1,5 @@
-//! The scenario language by example: what words mean, and what is said, with
-//! its place, about what cannot be read.
+//! Example-based tests for the scenario parser, including the text and position of its error
+//! messages.
 
 use raftworks_core::{ServerId, Term};
 use raftworks_sim::scenario::{parse_action, parse_run_action};
@@ -256,8 +256,8 @@ fn words_read_as_what_they_say() {
     assert!(parse_run_action("812 crash 3").is_err());
 }
 
-/// Settings may stand in any order: what must fit together is looked at when all
-/// are known.
+/// An `in` line translates the texts of the line before it. Untranslated texts fall back to the
+/// original.
 #[test]
 fn a_line_can_be_followed_by_its_texts_in_other_languages() {
     let text = "title \"A\"\nin de \"B\"\nin fr \"C\"\n\n# a remark\nservers 3\n\
@@ -306,7 +306,7 @@ fn percentages_are_exact() {
     }
 }
 
-/// What a reader types reaches a shared link and comes back the same.
+/// User input must survive being printed into a shared link and parsed again.
 #[test]
 fn quotation_marks_and_line_breaks_survive() {
     let value = "she said \"a\\b\"\nand left";

@@ -1,5 +1,5 @@
-//! The scenario language for any scenario: what is printed reads back as the
-//! same, and nothing that is read can break the reader or the cluster.
+//! Property tests for the scenario language: printing and formatting round-trip, no input makes the
+//! parser panic, and every valid scenario runs safely.
 
 use std::sync::Arc;
 
@@ -9,15 +9,14 @@ use raftworks_sim::{RunAction, Scenario};
 
 use crate::generate::{action, scenario, time};
 
-/// Lines are where a scenario was written, not what it says.
+/// Clears the source line numbers, which are not part of a scenario's meaning.
 fn without_lines(mut scenario: Scenario) -> Scenario {
     scenario.steps.iter_mut().for_each(|step| step.line = 0);
     scenario.expectations.iter_mut().for_each(|e| e.line = 0);
     scenario
 }
 
-/// The same text as somebody in a hurry would type it. What stands between
-/// quotation marks is as it was.
+/// Adds irregular whitespace and comments to `text`, leaving quoted strings unchanged.
 fn untidy(text: &str, spaces: &[&str]) -> String {
     let mut spaces = spaces.iter().cycle();
     let mut space = || spaces.next().copied().unwrap_or(" ");
@@ -77,7 +76,7 @@ proptest! {
         }
     }
 
-    /// Words of the language in any order reach further into the reader.
+    /// Shuffled keywords reach deeper into the parser than random text does.
     #[test]
     fn any_order_of_known_words_is_read_or_refused(
         words in prop::collection::vec(prop::sample::select(vec![
@@ -98,14 +97,15 @@ proptest! {
         let _ = parse_action(&words.join(" "));
     }
 
-    /// A scenario may be nonsense, but it must not break the cluster.
+    /// Even a nonsensical scenario must not violate a property.
     #[test]
     fn any_scenario_runs(scenario in scenario()) {
         let scenario = Arc::new(scenario);
         let mut run = raftworks_sim::Run::new(Arc::clone(&scenario), scenario.seed);
         run.seek(300);
         let violations = run.world().violations();
-        // Without one of its rules, Raft may violate what it likes.
+        // Violations are allowed if the scenario disables a rule or otherwise departs from Raft's
+        // assumptions.
         let sound = violations.is_empty() || !run.world().modified().is_empty();
         prop_assert!(sound, "{:?}\n{}", violations, scenario);
     }

@@ -1,9 +1,9 @@
-//! The search for an order of operations: against every order there is, on
-//! classical histories, in time, and step by step.
+//! Tests for the linearizability search: agreement with brute force, classic histories, performance
+//! on long histories, and incremental execution.
 
 use raftworks_sim::check::linearizability::{Call, Search, Step, Verdict};
 
-/// Numbers that look random.
+/// A xorshift random number generator.
 struct Dice(u64);
 
 impl Dice {
@@ -40,7 +40,7 @@ fn holds(calls: &[Call]) -> bool {
     matches!(found(calls), Verdict::Linearizable { .. })
 }
 
-/// Whether this order explains the answers in it, and keeps to real time.
+/// Returns whether `order` respects real time and produces the recorded responses.
 fn explains(calls: &[Call], order: &[usize]) -> bool {
     let mut value = 0;
     for (place, &operation) in order.iter().enumerate() {
@@ -57,7 +57,8 @@ fn explains(calls: &[Call], order: &[usize]) -> bool {
     true
 }
 
-/// Tries every order of every choice of the operations without an answer.
+/// Returns whether `calls` is linearizable, by trying every order of the completed operations
+/// together with every subset of the unanswered ones.
 fn brute_force(calls: &[Call]) -> bool {
     fn extend(calls: &[Call], order: &mut Vec<usize>) -> bool {
         let complete = calls
@@ -81,7 +82,8 @@ fn brute_force(calls: &[Call]) -> bool {
     extend(calls, &mut Vec::new())
 }
 
-/// Any operations at any times, which are mostly not linearizable when long.
+/// Generates up to seven operations with random times and results. The longer histories are rarely
+/// linearizable.
 fn random_history(dice: &mut Dice) -> Vec<Call> {
     let count = 1 + dice.below(7);
     let calls = (0..count).map(|_| {
@@ -153,13 +155,13 @@ fn it_agrees_with_every_order_there_is() {
 fn classical_histories() {
     use Step::{Kept, MaybeSwapped, Read, Swapped, Write};
     assert!(holds(&[]));
-    // Herlihy and Wing: a read that overlaps a write may see it or not.
+    // Herlihy and Wing: a read that overlaps a write may return the old or the new value.
     assert!(holds(&[
         call(0, 10, Write(1)),
         call(1, 2, Read(0)),
         call(3, 4, Read(1))
     ]));
-    // But once it was seen, it cannot be unseen.
+    // Once a read has returned the new value, a later read cannot return the old one.
     assert!(!holds(&[
         call(0, 10, Write(1)),
         call(1, 2, Read(1)),
@@ -171,7 +173,7 @@ fn classical_histories() {
         call(2, 3, Write(2)),
         call(4, 5, Read(1)),
     ]));
-    // Two writes at once are seen in one order by all.
+    // All readers must see two concurrent writes in the same order.
     let writes = [call(0, 9, Write(1)), call(0, 9, Write(2))];
     let reads = |a, b, c, d| {
         [
@@ -184,7 +186,7 @@ fn classical_histories() {
     assert!(holds(&[&writes[..], &reads(1, 1, 1, 1)].concat()));
     assert!(holds(&[&writes[..], &reads(2, 2, 2, 2)].concat()));
     assert!(!holds(&[&writes[..], &reads(1, 2, 2, 2)].concat()));
-    // A lost update: both compare-and-sets cannot have found the same value.
+    // A lost update: two compare-and-set operations cannot both succeed on the same value.
     assert!(!holds(&[
         call(0, 1, Write(1)),
         call(2, 9, Swapped(1, 2)),
@@ -195,7 +197,7 @@ fn classical_histories() {
         call(2, 9, Swapped(1, 2)),
         call(2, 9, Kept(1, 2)),
     ]));
-    // Without an answer, a write may happen at any time, or never.
+    // An unanswered write may take effect at any time after its invocation, or never.
     assert!(holds(&[unanswered(0, Write(1)), call(5, 6, Read(0))]));
     assert!(holds(&[
         unanswered(0, Write(1)),
@@ -209,7 +211,7 @@ fn classical_histories() {
         call(7, 8, Read(0)),
     ]));
     assert!(!holds(&[call(1, 2, Read(1)), unanswered(3, Write(1))]));
-    // A compare-and-set without an answer happens at most once.
+    // An unanswered compare-and-set takes effect at most once.
     assert!(!holds(&[
         call(0, 1, Write(1)),
         unanswered(2, MaybeSwapped(1, 2)),
@@ -217,7 +219,7 @@ fn classical_histories() {
         call(5, 6, Write(1)),
         call(7, 8, Read(2)),
     ]));
-    // What returns at the moment when another begins returned before that.
+    // An operation that returns at the instant another is invoked precedes it.
     assert!(!holds(&[call(0, 5, Write(1)), call(5, 6, Read(0))]));
 }
 
@@ -240,8 +242,8 @@ fn a_verdict_names_what_conflicts() {
     );
 }
 
-/// Clients of a correct register, each with one operation at a time, with
-/// overlaps; `spoil` changes the answer of one read in the second half.
+/// Generates a history of concurrent clients on a correct register, each with one operation at a
+/// time. If `corrupt` is set, one read in the second half returns a stale value.
 fn generated(dice: &mut Dice, clients: usize, operations: usize, spoil: bool) -> Vec<Call> {
     let (mut value, mut next_value, mut time) = (0, 0, 0);
     let mut open: Vec<Option<(usize, bool)>> = vec![None; clients];
@@ -261,7 +263,7 @@ fn generated(dice: &mut Dice, clients: usize, operations: usize, spoil: bool) ->
                 open[client] = Some((calls.len(), false));
                 calls.push(unanswered(time, step));
             }
-            // It takes effect.
+            // The operation takes effect.
             Some((place, false)) => {
                 let call = &mut calls[place];
                 call.step = match call.step {
@@ -276,7 +278,7 @@ fn generated(dice: &mut Dice, clients: usize, operations: usize, spoil: bool) ->
                     Step::Swapped(..) => Step::Kept(value + 1_000_000, value),
                     _ if !spoiled && place > operations / 2 && value > 0 => {
                         spoiled = true;
-                        // Long gone, for sure.
+                        // The initial value was overwritten long ago.
                         Step::Read(0)
                     }
                     _ => Step::Read(value),
@@ -327,7 +329,8 @@ fn it_can_be_interrupted_at_every_step() {
                 break found;
             }
             steps += 1;
-            // That there is no order is known before the longest is found.
+            // The search can prove that no linearization exists before it has found the longest
+            // valid prefix.
             match search.verdict() {
                 Verdict::Unknown { order } => assert!(explains(&calls, &order)),
                 verdict => assert!(spoil, "{verdict:?}"),
@@ -337,7 +340,7 @@ fn it_can_be_interrupted_at_every_step() {
         assert_eq!(found, verdict);
         assert!(steps > 100 || spoil);
         assert_eq!(search.step(0), Some(found), "it stays finished");
-        // With fewer steps than it takes, the answer is an honest "unknown".
+        // With too small a step budget, the verdict is "unknown".
         let mut short = Search::new(&calls);
         let budget = if spoil { 1 } else { steps / 2 };
         assert_eq!(short.finish(budget).name(), "unknown");

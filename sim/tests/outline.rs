@@ -1,4 +1,4 @@
-//! The outline of a run against the run itself.
+//! Checks a run's event index, which summarizes each event, against the full events.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! The rarer faults: each does what it says, is recorded, and can be undone.
+//! Tests for the less common network, disk and clock faults: their effects, how they are recorded,
+//! and how they are undone.
 
 mod bounds;
 mod links;
@@ -19,7 +20,7 @@ fn run_to(text: &str, time_us: u64) -> Run {
     run
 }
 
-/// Does it now. Says why it changed nothing, if it did not.
+/// Performs an action at the current time. Returns the reason if it was skipped.
 fn act(run: &mut Run, words: &str) -> Option<Skipped> {
     let at = run.world().now();
     let event = run
@@ -31,7 +32,7 @@ fn act(run: &mut Run, words: &str) -> Option<Skipped> {
     }
 }
 
-/// Does it, and it is news.
+/// Performs an action and asserts that it was not skipped.
 fn did(run: &mut Run, words: &str) {
     assert_eq!(act(run, words), None, "{words}");
 }
@@ -40,7 +41,7 @@ fn already(run: &mut Run, words: &str) {
     assert_eq!(act(run, words), Some(Skipped::NothingToDo), "{words}");
 }
 
-/// The leader, and somebody who follows it.
+/// Returns the leader and one of its followers.
 fn pair(run: &Run) -> (ServerId, ServerId) {
     let leader = run.world().leader().expect("a leader");
     (
@@ -83,7 +84,7 @@ fn on_link(run: &Run, from: ServerId, to: ServerId) -> Vec<Flight> {
         .collect()
 }
 
-/// Steps to this time and counts messages that were lost for this reason.
+/// Runs until `time_us` and returns the number of messages lost for `reason` along the way.
 fn lost(run: &mut Run, reason: LossReason, time_us: u64) -> usize {
     let mut count = 0;
     while let Some(event) = run.next_event_by(Time(time_us)) {

@@ -1,5 +1,5 @@
-//! What a reader of a run relies on: what comes next, walks through what was, how
-//! long commits took, and when a write could commit.
+//! Tests for inspecting a run: upcoming events, cursors over past events, commit latency and
+//! availability.
 
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ fn run_of(text: &str) -> Run {
     Run::new(Arc::new(scenario), seed).with_outline()
 }
 
-/// The first of what comes is what happens, at its time.
+/// The first upcoming event must match the next actual event in both kind and time.
 #[test]
 fn the_first_of_what_comes_is_what_happens() {
     for text in TEXTS {
@@ -115,8 +115,8 @@ fn the_end_of_a_run_is_kept_while_the_playhead_is_elsewhere() {
     assert_eq!(run.latest().events(), run.moment());
 }
 
-/// From what anybody can see: an event in which a leader's log grew, and the one in
-/// which its commitIndex reached that entry.
+/// Commit latency is the time from the event that appended an entry to the leader's log to the
+/// event that committed it.
 #[test]
 fn commits_take_as_long_as_entries_waited_in_the_leaders_log() {
     let mut run = run_of(TEXTS[0]);
@@ -168,7 +168,7 @@ fn a_write_can_commit_while_a_leader_reaches_a_quorum() {
         let world = run.world_at(service.number + 1);
         assert_eq!(world.leader().is_some(), service.leader);
     }
-    // Whoever acts in the past forgets what came after.
+    // Acting in the past discards the metrics recorded after that point.
     run.seek_time(Time(990_000));
     run.act(Time(990_000), parse_action("heal").unwrap());
     let pulse = run.outline().unwrap().pulse();
@@ -181,7 +181,7 @@ fn a_write_can_commit_while_a_leader_reaches_a_quorum() {
     );
 }
 
-/// Against asking at every event.
+/// Checks each result against the states just before and after the reported event.
 #[test]
 fn since_when_something_is_so() {
     let mut run = run_of(TEXTS[0]);

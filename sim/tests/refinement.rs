@@ -1,5 +1,6 @@
-//! Every step of the core is one that the specification allows, in all scenarios and
-//! in random clusters; and a core without one of its rules takes steps that it does not.
+//! Refinement tests: every step of the Raft core must be allowed by the specification, both in the
+//! bundled scenarios and in random clusters. Disabling a rule must produce a step that is not
+//! allowed.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -7,7 +8,8 @@ use std::sync::Arc;
 use raftworks_sim::fuzz::swarm::{self, Profile};
 use raftworks_sim::{Rule, Scenario, Setting, World};
 
-/// Runs for a while, and says which steps were not allowed.
+/// Runs up to `max_events` events, stopping at the first that violates the specification. Returns
+/// its violations.
 fn departures(scenario: Scenario, seed: u64, most: u64) -> Vec<String> {
     let until = scenario.until;
     let mut world = World::new(Arc::new(scenario), seed);
@@ -75,7 +77,7 @@ fn steps_without_a_rule_are_noticed() {
     }
 }
 
-/// It is off unless it is asked for, and begins wherever it is switched on.
+/// Refinement checking can be enabled or disabled at any point in a run.
 #[test]
 fn it_can_be_switched_on_and_off() {
     let scenario = swarm::scenario(1, &PROFILE);

@@ -1,5 +1,4 @@
-//! Small scenarios of which something came out wrong once, from reports about this and about
-//! other implementations.
+//! Regression tests from bug reports against Raftworks and other Raft implementations.
 
 use std::sync::Arc;
 
@@ -9,7 +8,8 @@ use raftworks_sim::fuzz::swarm;
 use raftworks_sim::scenario::{Judge, Verdict};
 use raftworks_sim::{EventKind, Property, Run, Scenario, Time};
 
-/// Runs a text to its end: what became of its expectations, why actions were skipped, and the run.
+/// Runs a scenario to its end. Returns the results of its expectations, the reasons for any skipped
+/// actions, and the run.
 fn play(text: &str) -> (Vec<Verdict>, Vec<String>, Run) {
     let scenario = Arc::new(Scenario::parse(text).unwrap_or_else(|error| panic!("{error}")));
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
@@ -96,7 +96,7 @@ fn what_cannot_be_done_is_skipped_for_its_true_reason() {
     );
 }
 
-/// Whether the core that `settle` heals recovers.
+/// Returns whether the quorum healed by `settle` meets the liveness requirements.
 fn recovers(text: &str) -> bool {
     let scenario = Arc::new(Scenario::parse(text).expect("a scenario"));
     let mut run = Run::new(Arc::clone(&scenario), scenario.seed);
@@ -114,7 +114,7 @@ fn a_healed_cluster_in_which_nobody_keeps_calm_is_found() {
     assert!(recovers("servers 3\nuntil 30s\nat 1s settle\n"));
 }
 
-/// A candidate that cannot win is always a step ahead of the one that can.
+/// A candidate that cannot win keeps preempting the one that can, which delays the election.
 #[test]
 fn a_leader_that_comes_late_is_no_alarm() {
     assert!(recovers(include_str!("reported/no-leader-in-time.raft")));
@@ -127,7 +127,7 @@ fn a_learner_that_alone_could_win_leads() {
     )));
 }
 
-/// What is healed can go on whatever is left broken, or still on its way.
+/// The healed quorum must make progress despite faults elsewhere and messages still in flight.
 #[test]
 fn a_healed_majority_is_enough() {
     assert!(recovers(include_str!(
@@ -136,8 +136,8 @@ fn a_healed_majority_is_enough() {
     assert!(recovers(include_str!("reported/change-on-its-way.raft")));
 }
 
-/// Two leaders in one term, since votes are given that a power cut takes back: searches
-/// from a healthy cluster find what the scenario shows in 7 of 60 seeds.
+/// A power cut erases votes that were already sent, so two leaders are elected in one term. The
+/// scenario hits this in 7 of 60 seeds. Fuzzing from a healthy cluster must find it every time.
 #[test]
 fn the_worst_moment_for_a_power_cut_is_found() {
     let text = include_str!("reported/power-cut.raft");

@@ -1,5 +1,7 @@
-//! Observations are judged as they should be: each claim has runs in which it
-//! holds, and one in which exactly it does not, at the right place.
+//! Tests for the trace checker, which verifies Raft's invariants from external observations.
+//!
+//! Each invariant has legal traces that pass, and at least one trace that violates only that
+//! invariant, at a known line.
 
 use std::sync::Arc;
 
@@ -92,7 +94,7 @@ fn restarts(server: &str) -> Observation {
     }
 }
 
-/// A server of an empty cluster of three.
+/// Returns the startup observation of one server in an empty three-server cluster.
 fn begins(server: &str) -> Observation {
     let voters = ["a", "b", "c"].map(Arc::from).to_vec();
     Observation {
@@ -106,7 +108,7 @@ fn begins(server: &str) -> Observation {
     }
 }
 
-/// Three of them, and what happens to them.
+/// Returns a trace in which servers a, b and c start, followed by `and_then`.
 fn three(and_then: &[Observation]) -> Vec<Observation> {
     let mut all = vec![begins("a"), begins("b"), begins("c")];
     all.extend_from_slice(and_then);
@@ -128,7 +130,7 @@ fn judge(observations: &[Observation]) -> Vec<Judgement> {
     review.finish()
 }
 
-/// What is violated, and where first.
+/// Returns each violated invariant with the line of its first violation.
 fn violated(observations: &[Observation]) -> Vec<(Claim, u64)> {
     let judgements = judge(observations).into_iter();
     let violated = judgements.filter_map(|judgement| match judgement.verdict {
@@ -252,7 +254,7 @@ fn each_claim_is_violated_by_what_it_forbids_and_nothing_else() {
     }
 }
 
-/// What looks like a violation and is none.
+/// These traces look suspicious but are legal in Raft.
 #[test]
 fn what_raft_allows_is_no_violation() {
     let cases: [(&str, Vec<Observation>); 9] = [
@@ -340,8 +342,8 @@ fn at(time_us: u64, seen: Observation) -> Observation {
     }
 }
 
-/// What a server that is not watched closely did may not be said; and what is said late, or
-/// at the same time, may have happened before.
+/// A sampled server may have done things that the trace omits. An observation that comes later,
+/// with no timestamp or an equal one, may also describe something that happened earlier.
 #[test]
 fn a_majority_that_nobody_can_rule_out_is_no_violation() {
     let elected = [votes("a", 1, "a"), votes("b", 1, "a"), leads("a", 1)];
@@ -372,7 +374,7 @@ fn a_majority_that_nobody_can_rule_out_is_no_violation() {
     assert_eq!(timed(11), [(Claim::CommittedByMajority, 8)], "later");
 }
 
-/// While the members change, both groups must agree.
+/// In a joint configuration, a quorum needs a majority of both the old and the new voters.
 #[test]
 fn both_groups_elect_a_leader_and_commit() {
     let groups = [["a", "b", "c"], ["a", "d", "e"]];
@@ -397,7 +399,7 @@ fn both_groups_elect_a_leader_and_commit() {
     assert_eq!(outcome("e", "d"), [(Claim::ElectedByMajority, 9)]);
 }
 
-/// What is not said is not judged, and that is said.
+/// An invariant is reported as holding only if the trace has the data to check it.
 #[test]
 fn what_is_not_said_is_not_judged() {
     assert_eq!(held(&[]), []);
@@ -406,7 +408,7 @@ fn what_is_not_said_is_not_judged() {
         held(&[commits("a", 1), commits("a", 2)]),
         [Claim::CommitGrows]
     );
-    // Where a log ends says nothing about what is in it.
+    // A last index reveals nothing about the contents of the log.
     let ends = [
         leads("a", 1),
         ends("a", 4),
@@ -418,7 +420,7 @@ fn what_is_not_said_is_not_judged() {
     assert!(!held(&ends).contains(&Claim::CommitsAgree));
 }
 
-/// Numbers of any size are no danger.
+/// Extreme terms and indexes must not cause an overflow.
 #[test]
 fn hostile_observations_are_judged_and_nothing_overflows() {
     let most = (1 << 62) - 1;
@@ -438,7 +440,7 @@ fn hostile_observations_are_judged_and_nothing_overflows() {
     assert!(!violated(&hostile).is_empty());
 }
 
-/// Plays a scenario to its end, and judges it from outside.
+/// Runs a scenario to its end and passes its observations to the trace checker.
 fn judged(scenario: Scenario, seed: u64) -> (Run, Vec<Judgement>) {
     let until = scenario.until;
     let mut run = Run::new(Arc::new(scenario), seed);
@@ -455,8 +457,8 @@ fn judged(scenario: Scenario, seed: u64) -> (Run, Vec<Judgement>) {
     (run, review.finish())
 }
 
-/// A cluster of ours whose disks are not what Raft could have left: the judge
-/// sees it from the outside, as the checks inside do.
+/// The initial logs violate Log Matching. The trace checker and the simulator's own checker must
+/// both detect it.
 #[test]
 fn a_run_that_is_broken_is_seen_to_be() {
     let text = "servers 2\nlog 1: 1 2\nlog 2: 2 2\nuntil 1s\n";
@@ -477,8 +479,8 @@ fn a_run_that_is_broken_is_seen_to_be() {
     );
 }
 
-/// Clusters under every fault, seen from outside only: no claim is violated, and
-/// all are looked at.
+/// On fuzzed runs, the trace checker must report no violations and evaluate every invariant at
+/// least once.
 #[test]
 fn a_swarm_is_judged_clean_from_outside() {
     let mut all: Vec<Claim> = Vec::new();

@@ -1,9 +1,9 @@
-//! Each rule of Raft matters: a run without it violates a property, or stands
-//! still, and the same run with the rule does not.
+//! Tests that every Raft rule is necessary: a run with the rule disabled violates a property or
+//! stops making progress, and the same run with the rule enabled passes.
 //!
-//! The runs are the files of `scenarios/rules/`, one for each rule, named after
-//! it. Such a file says `rule NAME off`; the control is the file without that line.
-//! What fails without the rule is in the tables of `docs/rules.md`.
+//! `scenarios/rules/` has one scenario per rule, named after it and containing `rule NAME off`. The
+//! control is the same scenario without that line. The expected failures come from the tables in
+//! `docs/rules.md`.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -12,9 +12,9 @@ use raftworks_sim::fuzz::swarm::{self, Profile};
 use raftworks_sim::scenario::{Judge, Verdict};
 use raftworks_sim::{Rule, Run, Scenario, World};
 
-/// What a run of a scenario came to.
+/// The result of running a scenario to its end.
 struct Outcome {
-    /// The properties that were violated, in the order of the violations.
+    /// Names of the violated properties, in order of violation.
     violated: Vec<&'static str>,
     verdicts: Vec<Verdict>,
     finding: Option<String>,
@@ -49,7 +49,7 @@ fn text_for(rule: Rule) -> String {
     std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-/// The scenario with its rule off, and with all rules on.
+/// Returns the scenario for `rule` with the rule disabled, and the control with it enabled.
 fn both(rule: Rule) -> (Scenario, Scenario) {
     let text = text_for(rule);
     let line = format!("rule {} off", rule.name());
@@ -60,14 +60,14 @@ fn both(rule: Rule) -> (Scenario, Scenario) {
     (parse(&text), parse(&text.replace(&line, "")))
 }
 
-/// A row of the document: a rule, what fails first without it, and what then.
+/// A row of the rule tables: the rule, the first property that fails without it, and a later one.
 struct Row {
     rule: Rule,
     first: String,
     then: String,
 }
 
-/// The tables of `docs/rules.md`.
+/// Parses the tables in `docs/rules.md`.
 fn rows() -> Vec<Row> {
     let document = include_str!("../../docs/rules.md");
     let rows = document.lines().filter(|line| line.starts_with("| `"));
@@ -94,7 +94,7 @@ fn the_document_has_every_rule_once_in_order() {
     assert_eq!(documented, Rule::all());
 }
 
-/// What is wrong with the runs of a rule, if anything.
+/// Runs a rule's scenario and its control, and returns any differences from the documented outcome.
 fn complaints(row: &Row) -> Vec<String> {
     let (without, with) = both(row.rule);
     let (without, with) = (run_to_the_end(without), run_to_the_end(with));
@@ -146,10 +146,10 @@ fn each_rule_matters() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// Whatever rule is missing, a server may do wrong, but it does not panic, and the
-/// run goes on: what broke first is not all that happens to it.
+/// A server with rules disabled may misbehave, but it must not panic, even if the run continues
+/// past the first violation.
 ///
-/// `RULES_SEEDS=500 cargo test -p raftworks-sim rules::no_missing_rule` looks at more.
+/// To try more seeds, run `RULES_SEEDS=500 cargo test -p raftworks-sim rules::disabled_rules`.
 #[test]
 fn no_missing_rule_makes_a_server_panic() {
     let given = std::env::var("RULES_SEEDS").ok();
@@ -181,8 +181,8 @@ fn no_missing_rule_makes_a_server_panic() {
     }
 }
 
-/// Raft trusts its members: one that votes twice elects two leaders of three. Among four,
-/// two majorities share two servers, and one that lies is not enough.
+/// Raft does not tolerate Byzantine servers. With three servers, one that votes twice can elect two
+/// leaders. With four, any two majorities share two servers, so one is not enough.
 #[test]
 fn one_server_that_votes_twice_is_enough_for_an_odd_number() {
     let text = |servers: u64| {

@@ -1,5 +1,6 @@
-//! What a reader did is saved as a scenario that does the same, and as a Rust test
-//! that compiles and passes: it is included below.
+//! Tests for exporting an interactive run as an equivalent scenario or as a Rust test.
+//!
+//! One exported test is included below, which proves that it compiles and passes.
 
 use std::sync::Arc;
 
@@ -38,7 +39,7 @@ fn run() -> Run {
     run
 }
 
-/// The digest of a text's run at its end.
+/// Runs the scenario `text` to its end and returns the digest.
 fn digest_of(text: &str) -> String {
     let scenario = Arc::new(Scenario::parse(text).expect("what is saved is read"));
     let (seed, until) = (scenario.seed, scenario.until);
@@ -75,12 +76,14 @@ fn a_saved_scenario_does_the_same() {
     assert!(!saved.text.contains("\nexpect always"), "{}", saved.text);
 }
 
-/// Where the language cannot say what came first, the text says so, and where.
+/// If the language cannot express the order of events, the exported text names the event at which
+/// it diverges.
 #[test]
 fn what_a_scenario_cannot_say_is_said() {
     let scenario = Arc::new(Scenario::parse(TEXT).expect("a scenario"));
     let mut run = Run::new(scenario, 12);
-    // Right after an event, at the very instant of it: a step would come before.
+    // Act just after an event, at the same instant. A scenario step at that time would run before
+    // the event.
     run.seek(300);
     let now = run.world().now();
     run.act(now, parse_action("crash 2").expect("an action"));
@@ -95,7 +98,7 @@ fn what_a_scenario_cannot_say_is_said() {
     Scenario::parse(&saved.text).expect("it is a scenario all the same");
 }
 
-/// The very text of the test that is included above.
+/// The exported test must match the golden file included above.
 #[test]
 fn a_saved_test_is_the_one_that_is_compiled_here() {
     let text = export::as_test(&run(), "2 of a kind: cut & heal!");

@@ -1,5 +1,5 @@
-//! Every shipped scenario does what it says: its expectations come out, no
-//! property fails, and every caption is shown, with its own seed and with others.
+//! Runs every bundled scenario with its own seed and with 50 others. Its expectations must pass, no
+//! property may fail unexpectedly, and every caption must be shown.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ fn scenarios() -> Vec<(String, Arc<Scenario>)> {
     scenario_files().into_iter().map(read).collect()
 }
 
-/// Runs a scenario to its end and says what went wrong.
+/// Runs a scenario to its end and returns a description of each failure.
 fn faults(scenario: &Arc<Scenario>, seed: u64) -> Vec<String> {
     let mut run = Run::new(Arc::clone(scenario), seed);
     let mut judge = Judge::new(Arc::clone(scenario));
@@ -44,7 +44,7 @@ fn faults(scenario: &Arc<Scenario>, seed: u64) -> Vec<String> {
     faults.extend(violations.map(ToString::to_string));
     faults.extend(run.world().finding().map(ToString::to_string));
     for step in &scenario.steps {
-        // Of a question, the first of its texts is asked.
+        // For a quiz step, the first text is the question itself.
         if step
             .order
             .texts()
@@ -86,8 +86,7 @@ fn every_scenario_has_a_title_a_lesson_and_expectations() {
     }
 }
 
-/// A check that cannot fail is none: the same scenario with a wrong expectation
-/// is refused.
+/// Guards against a vacuous test: false expectations must be reported as failures.
 #[test]
 fn a_wrong_expectation_is_noticed() {
     let text = "servers 3\nexpect never leader from 0s to 2s\nexpect term 99 by 1s\n";
@@ -95,7 +94,7 @@ fn a_wrong_expectation_is_noticed() {
     assert_eq!(faults(&scenario, 1).len(), 2);
 }
 
-/// What a reader may do to any scenario, again and again.
+/// Actions that a user might repeatedly perform on any scenario.
 const TROUBLE: [&str; 10] = [
     "crash leader",
     "crash 1",
@@ -109,11 +108,11 @@ const TROUBLE: [&str; 10] = [
     "resume all",
 ];
 
-/// A reader may take over any scenario: whatever happens to it, Raft is safe, and
-/// a scenario must not begin with something that no Raft could have left behind.
+/// A user can interfere with any scenario, and Raft must stay safe. This also catches initial
+/// states that Raft could never have produced.
 #[test]
 fn no_reader_makes_a_scenario_violate_a_property() {
-    // Where members are forced, the old ones must not come back: there would be two clusters.
+    // Skip forced reconfigurations: if the old members came back, there would be two clusters.
     let is_forced = |step: &Step| matches!(step.order, Order::Act(Action::ForceMembers { .. }));
     let mut all = scenarios();
     all.retain(|(_, scenario)| !scenario.steps.iter().any(is_forced));
@@ -133,8 +132,7 @@ fn no_reader_makes_a_scenario_violate_a_property() {
     }
 }
 
-/// The core lists the bugs that real libraries had, and names a scenario where a whole run
-/// says more than its own tests.
+/// The core's table of known bugs refers to scenarios for those bugs that need a full simulation.
 #[test]
 fn scenarios_that_the_core_names_exist() {
     let table = include_str!("../../core/tests/transcripts/README.md");

@@ -1,5 +1,4 @@
-//! Whom a selector means: who takes part, who has what, and on which side of a
-//! majority.
+//! Tests for resolving server selectors such as `voters`, `majority` and `with 3`.
 
 use std::sync::Arc;
 
@@ -7,7 +6,8 @@ use raftworks_core::{ServerId, Time};
 use raftworks_sim::scenario::{Order, Step};
 use raftworks_sim::{Run, Scenario};
 
-/// Whom this selector means after these lines, at one second.
+/// Returns the servers that `selector` matches after running `lines` for one second on seven
+/// servers.
 fn meant(lines: &str, selector: &str) -> Vec<u64> {
     let text = format!("servers 7\nuntil 2s\n{lines}\nat 1s name {selector} as them\n");
     let scenario = Arc::new(Scenario::parse(&text).unwrap_or_else(|e| panic!("{e}\n{text}")));
@@ -24,8 +24,7 @@ fn meant(lines: &str, selector: &str) -> Vec<u64> {
     servers.into_iter().map(|id| id.0).collect()
 }
 
-/// Servers 1 to 5 vote, server 5 keeps no commands, 6 learns, 7 has no part;
-/// server 3 leads.
+/// Servers 1 to 5 are voters, 5 is a witness, 6 is a learner and 7 is not a member. Server 3 leads.
 const MEMBERS: &str = "members 1 2 3 4 5 learners 6 witnesses 5\nat 10ms timeout 3";
 
 #[test]
@@ -47,7 +46,7 @@ fn a_majority_has_the_leader_and_who_is_up() {
     assert_eq!(meant(&crashed, "minority"), [1, 5]);
     assert_eq!(meant(&crashed, "down"), [1]);
     assert_eq!(meant(&crashed, "up"), [2, 3, 4, 5, 6, 7]);
-    // Without a leader the numbers decide.
+    // Without a leader, the servers with the lowest IDs form the majority.
     let nobody = "election-timeout 2s..3s";
     assert_eq!(meant(nobody, "majority"), [1, 2, 3, 4]);
     assert_eq!(meant(nobody, "minority"), [5, 6, 7]);
@@ -66,7 +65,7 @@ fn logs_tell_who_has_what() {
         "the last term counts before the length"
     );
     assert_eq!(meant(logs, "oldest"), [5]);
-    // A snapshot takes the place of entries, and they are still there.
+    // Entries that a snapshot covers still count as present.
     let compacted = format!("{MEMBERS}\nat 300ms write x=1\nat 600ms snapshot all");
     assert_eq!(meant(&compacted, "with 2"), [1, 2, 3, 4, 5, 6]);
     assert_eq!(meant(&compacted, "without 2"), [7]);

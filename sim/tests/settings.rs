@@ -1,15 +1,15 @@
-//! Every setting of the core can be set from the simulator, and so from a scenario
-//! and from the page, which shows and changes all of the simulator's settings.
+//! Checks that every setting of the Raft core can be changed through the simulator, and therefore
+//! from scenarios and the playground.
 
 use raftworks_sim::{Backoff, ClusterSettings, LIMITS, Limit, Own, ServerId, Setting, Span};
 
-/// Each setting of a core, by name. A field that the core gets some day makes this
-/// fail to compile.
+/// Returns the name and value of each core setting of server 2. The exhaustive pattern stops
+/// compiling when the core gains a field.
 fn fields(cluster: &ClusterSettings) -> Vec<(&'static str, String)> {
     let raftworks_core::Config {
-        // A rule that a modified server breaks: the page switches those by themselves.
+        // Disabled rules have their own controls in the playground.
         broken: _,
-        // A server keeps its name.
+        // A server's ID is fixed.
         id: _,
         election_timeout_min_us,
         election_timeout_max_us,
@@ -111,7 +111,7 @@ fn every_setting_of_the_core_can_be_set() {
         Setting::ElectionTimeout(Span::between(70_000, 80_000)),
         Setting::Heartbeat(7_000),
     ];
-    // This one is kept before a message reaches the core.
+    // The simulator enforces this limit before a message reaches the core.
     let of_core = LIMITS
         .into_iter()
         .filter(|it| *it != Limit::MessagesPerSecond);

@@ -1,4 +1,4 @@
-//! What breaks becomes small, and stays broken in the same way.
+//! Tests that the shrinker reduces a failing scenario to a minimal one with the same failure.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use raftworks_sim::fuzz::swarm::{self, Profile};
 use raftworks_sim::scenario::{Judge, Order, When};
 use raftworks_sim::{Action, Rule, Scenario, Time, World};
 
-/// Three of five disks are wiped, which no Raft survives, among much else.
+/// Wipes three of five disks, which Raft cannot survive, among many irrelevant steps and settings.
 const WIPED: &str = "\
 title \"Three of five disks are wiped\"
 about \"With much else around it.\"
@@ -40,7 +40,7 @@ then after 300ms restart down
 expect leader by 9s
 ";
 
-/// Disks that Raft could not have left behind.
+/// Starts from logs that Raft could not have produced.
 const LOGS: &str = "servers 5\nseed 77\nuntil 3s\nlog 1: 1 2\nlog 2: 2 2\nlog 3: 1\n\
                     client pause 10ms..20ms timeout 200ms\nat 1s crash leader\n\
                     then after 100ms restart down\n";
@@ -66,7 +66,7 @@ fn small(text: &str) -> Shrinker {
     );
 }
 
-/// Whether a scenario still does it.
+/// Returns whether `scenario` prints as valid text and still reproduces `target`.
 fn does_it(scenario: &Scenario, target: Target) -> bool {
     let readable = Scenario::parse(&scenario.to_string()).is_ok();
     readable && Shrinker::new(scenario, scenario.seed, target).is_some()
@@ -81,8 +81,8 @@ fn the_result_is_a_text_that_reproduces_and_is_much_smaller() {
         let printed = best.to_string();
         let read = Scenario::parse(&printed).expect("what is printed is read");
         assert!(does_it(&read, target), "{printed}");
-        // A finer property may fail before the target does, of the same harm: the
-        // test that comes of it names both.
+        // A stricter property may detect the same fault before the target does. The generated test
+        // then lists both.
         assert!(
             Target::first_in(&Arc::new(read), best.seed).is_some(),
             "{printed}"
@@ -165,7 +165,7 @@ fn times_are_round_where_they_can_be() {
     }
 }
 
-/// What comes out is a test like any other scenario.
+/// The shrunk scenario can be used as a regression test as it is.
 #[test]
 fn the_result_expects_what_goes_wrong_in_it() {
     for text in [WIPED, LOGS] {
@@ -186,7 +186,7 @@ fn the_result_expects_what_goes_wrong_in_it() {
     }
 }
 
-/// What is found depends on the scenario alone, and not on how the work is cut.
+/// The result must not depend on how the search is divided into steps.
 #[test]
 fn a_search_can_be_interrupted_at_any_time() {
     let (scenario, target) = broken(WIPED);
@@ -210,10 +210,10 @@ fn a_search_can_be_interrupted_at_any_time() {
     assert_eq!(by_ones.runs(), at_once.runs());
 }
 
-/// What chance did becomes steps, of which only those stay that matter.
+/// Random losses and duplications become explicit steps, and only the necessary ones are kept.
 #[test]
 fn chance_becomes_steps_when_it_matters() {
-    // With every second message lost, wiped servers elect somebody all the same.
+    // The wiped servers elect a leader even though messages are lost and duplicated.
     let text = "servers 3\nseed 5\nuntil 8s\nloss 20%\nduplicate 30%\n\
                 client pause 20ms..60ms timeout 250ms\n\
                 at 2s wipe 1\nat 2s wipe 2\nat 2s isolate 3\nat 2.1s restart down\n";
@@ -246,7 +246,7 @@ fn what_does_nothing_wrong_is_not_begun_with() {
     );
 }
 
-/// A seed of a swarm is judged while it is played; its scenario says the same.
+/// The failure found while fuzzing a seed must match the one found by running its scenario.
 #[test]
 fn a_run_of_a_swarm_has_the_same_target_as_its_scenario() {
     let profile = Profile {
@@ -266,7 +266,7 @@ fn a_run_of_a_swarm_has_the_same_target_as_its_scenario() {
     assert!(found.contains(&"One Vote per Term"), "{found:?}");
 }
 
-/// A client that stays beside the last server keeps no server from being left out.
+/// A client colocated with the last server must not prevent that server's removal.
 #[test]
 fn a_client_beside_a_server_goes_along() {
     let text =
@@ -280,7 +280,8 @@ fn a_client_beside_a_server_goes_along() {
     );
 }
 
-/// Without leases this client would never get an answer, which is another failure.
+/// Shrinking must not disable leases: the client would then get no responses, which is a different
+/// liveness failure.
 #[test]
 fn a_cluster_that_does_not_recover_goes_on_missing_the_same() {
     let text = "servers 3\nuntil 20s\noption lease drift 1%\nrule next-moves-back off\n\

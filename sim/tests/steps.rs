@@ -1,13 +1,14 @@
-//! A rule of Raft that is switched off is caught at the step that it guards, and not
-//! only when harm is done: for each run of `scenarios/rules/`, which property fails
-//! first.
+//! Tests that a disabled rule is detected at the step that the rule guards, before any visible
+//! damage.
+//!
+//! The table lists the property that must fail first for scenarios in `scenarios/rules/`.
 
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use raftworks_sim::{Property, Run, Scenario};
 
-/// The properties that fail when a rule is off, in the order in which they do.
+/// Returns the properties that fail when the rule `name` is disabled, in order of first violation.
 fn violated(name: &str) -> Vec<Property> {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../scenarios/rules");
     let path = path.join(name).with_extension("raft");

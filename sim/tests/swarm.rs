@@ -1,8 +1,7 @@
-//! Swarm seeds: no property fails, the healed core recovers, and each seed is the
-//! same run for ever.
+//! Runs the fuzzer (swarm testing) over a range of seeds. No property may fail, the healed quorum
+//! must recover, and each seed must be reproducible.
 //!
-//! `SWARM_SEEDS=0..10000 cargo test --release -p raftworks-sim swarm::` looks at
-//! ten thousand of them.
+//! To run 10,000 seeds, use `SWARM_SEEDS=0..10000 cargo test --release -p raftworks-sim swarm::`.
 
 use std::sync::Arc;
 
@@ -13,7 +12,7 @@ use raftworks_sim::{
     Setting, Span,
 };
 
-/// The seeds to look at.
+/// Returns the seed range from `SWARM_SEEDS`, or `0..120` by default.
 fn seeds() -> std::ops::Range<u64> {
     let given = std::env::var("SWARM_SEEDS").ok();
     let given = given.as_deref().and_then(|range| range.split_once(".."));
@@ -22,7 +21,7 @@ fn seeds() -> std::ops::Range<u64> {
     from..to
 }
 
-/// What is wrong with an outcome.
+/// Describes the failures in `outcome` on one line.
 fn complaint(outcome: &Outcome) -> String {
     let violations = outcome.violations.iter().map(ToString::to_string);
     let finding = outcome.finding.iter().map(ToString::to_string);
@@ -79,7 +78,7 @@ fn no_seed_fails() {
     assert!(unpromised <= few, "{unpromised} seeds without a promise");
 }
 
-/// What a seed draws, with all messages signed.
+/// Returns the scenario for `seed` with message signatures enabled.
 fn signed(seed: u64) -> Scenario {
     let mut scenario = swarm::scenario(seed, &Profile::default());
     let signatures = Setting::Protection(Protection::Signatures);
@@ -87,7 +86,7 @@ fn signed(seed: u64) -> Scenario {
     scenario
 }
 
-/// `raftworks fuzz --protection signatures` does the same with more of them.
+/// `raftworks fuzz --protection signatures` runs the same check with more seeds.
 #[test]
 fn signatures_convict_nobody_who_is_honest() {
     let mut failures = Vec::new();
@@ -106,7 +105,8 @@ fn signatures_convict_who_votes_twice() {
         let mut scenario = signed(*seed);
         let rule = Rule::find("one-vote").unwrap();
         scenario.cluster.set(Setting::Rule(rule, false));
-        // The second vote is on its way when the property is violated.
+        // The second vote is still in flight when the violation is detected, so target another
+        // property to keep the run going.
         let goes_on = Some(Property::LogMatching);
         let outcome = swarm::play_for(Arc::new(scenario), *seed, goes_on);
         !outcome.proofs.is_empty() && !outcome.is_good()
@@ -114,8 +114,8 @@ fn signatures_convict_who_votes_twice() {
     assert!((0..40).any(|seed| convicts(&seed)));
 }
 
-/// Servers of different kinds, whose state machines take their time. What seeds draw stays
-/// as it is.
+/// Gives servers differing settings and slow state machines, without changing the rest of the
+/// generated scenario.
 fn diversify(cluster: &mut ClusterSettings, seed: u64) {
     let server = |number: u64| ServerId(number % cluster.servers + 1);
     let (one, other) = (server(seed), server(seed / 3));
@@ -129,7 +129,7 @@ fn diversify(cluster: &mut ClusterSettings, seed: u64) {
     if cluster.servers > 2 {
         all.push(Setting::Own(one, Own::Campaign(false)));
     }
-    // Leases need the same patience everywhere.
+    // Leases require the same election timeout on every server.
     if cluster.options.lease_drift_ppm.is_none() {
         let patient = Span::between(300_000, 700_000);
         all.push(Setting::Own(other, Own::ElectionTimeout(patient)));
@@ -148,7 +148,7 @@ fn servers_of_different_kinds_keep_every_promise() {
         diversify(&mut scenario.cluster, seed);
         let outcome = swarm::play(Arc::new(scenario), seed);
         promised += u64::from(outcome.liveness.as_ref().is_some_and(|v| v.promised));
-        // Where too few of those that are left start elections, nothing can be healed.
+        // There is no liveness verdict if too few of the remaining servers may start elections.
         let recovered = outcome.liveness.as_ref().is_none_or(Verdict::holds);
         if !recovered || !outcome.violations.is_empty() || outcome.finding.is_some() {
             failures.push(format!("seed {seed}: {}", complaint(&outcome)));

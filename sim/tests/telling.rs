@@ -1,5 +1,5 @@
-//! What a scenario tells its reader and asks of them: texts, bets, invitations, and that it
-//! steps back when they take over.
+//! Tests for the interactive parts of a scenario: captions, bets, invitations to act, and the user
+//! taking over from the script.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ fn run_of(text: &str) -> Run {
     Run::new(Arc::new(scenario), seed)
 }
 
-/// Everything that is said up to this time, each text at its own moment.
+/// Runs until `until` and returns the captions shown, each of which is a separate event.
 fn told(run: &mut Run, until: Time) -> Vec<Caption> {
     let mut told = Vec::new();
     while let Some(event) = run.next_event_by(until) {
@@ -32,14 +32,14 @@ fn texts(captions: &[Caption]) -> Vec<&str> {
     captions.iter().map(|caption| &*caption.text).collect()
 }
 
-/// Goes on until the reader is asked to do something.
+/// Steps until the scenario invites the user to act.
 fn to_invitation(run: &mut Run) {
     while run.world().invitation().is_none() {
         run.step_forward().expect("an invitation comes");
     }
 }
 
-/// The reader does something just before the next event.
+/// Performs a user action just before the next event.
 fn act(run: &mut Run, action: &str) {
     let time = run.next_time().expect("the run goes on");
     run.act(time, parse_action(action).expect("an action"));
@@ -49,7 +49,7 @@ fn up(run: &Run) -> Vec<ServerId> {
     run.world().resolve(&Selector::Up)
 }
 
-/// Texts at one time follow each other, and what the script does next comes after them.
+/// Captions with the same time appear one after another, each before the step that follows it.
 #[test]
 fn every_text_is_seen() {
     let mut run = run_of(
@@ -89,7 +89,8 @@ const INVITING: &str = "servers 5\nseed 3\nuntil 2s\nwhen leader name leader as 
      then say \"Crash a follower.\"\nthen invite crash followers\nthen say \"Gone.\"\n\
      then after 100ms invite write x=1 to old\nthen when reply remember \"Done.\"\n";
 
-/// Whoever does nothing is shown what the scenario would do, like the command line.
+/// If the user ignores an invitation, the scenario performs the action itself, as it does in the
+/// CLI.
 #[test]
 fn an_invitation_that_nobody_accepts_is_the_scenarios_own_line() {
     let mut run = run_of(INVITING);
@@ -109,7 +110,7 @@ fn an_invitation_that_nobody_accepts_is_the_scenarios_own_line() {
     assert_eq!(texts(&told(&mut run, Time(2_000_000))), ["Gone.", "Done."]);
 }
 
-/// The reader chooses among those who are meant, and the rest of the script follows.
+/// The user can choose any of the selected servers, and the script then continues.
 #[test]
 fn what_the_reader_does_takes_the_place_of_the_line() {
     let mut run = run_of(INVITING);
@@ -123,7 +124,7 @@ fn what_the_reader_does_takes_the_place_of_the_line() {
         assert!(!up(&run).contains(&server));
         to_invitation(&mut run);
         assert_eq!(up(&run).len(), 4, "the script left its own line out");
-        // The client takes the old leader for the leader: nobody has to be named.
+        // The client already considers `old` the leader, so the write needs no explicit target.
         assert!(run.world().invites(&parse_action("write y=7").unwrap()));
         act(&mut run, "write y=7");
         assert_eq!(texts(&told(&mut run, Time(2_000_000))), ["Done."]);
@@ -139,7 +140,7 @@ fn what_the_reader_does_takes_the_place_of_the_line() {
     }
 }
 
-/// Something else is no answer: the invitation stands.
+/// An unrelated action does not count as accepting the invitation.
 #[test]
 fn what_nobody_asked_for_leaves_the_invitation_as_it_is() {
     let mut run = run_of(INVITING);
@@ -187,7 +188,8 @@ fn an_invitation_for_more_than_one_server_is_for_just_that() {
     }
 }
 
-/// From then on the scenario does and says nothing, also when the run is replayed or saved.
+/// After a takeover, the script performs no actions and shows no captions, including in replays and
+/// exports.
 #[test]
 fn a_reader_can_take_over() {
     let text = "servers 3\nseed 3\nuntil 2s\nwhen leader say \"A\"\nthen after 100ms crash leader\n\

@@ -1,4 +1,5 @@
-//! Every question has an answer, and the answer names what was done.
+//! Tests for causal queries such as "why did this election start?". Every query must produce an
+//! explanation that leads back to the responsible events.
 
 use std::sync::Arc;
 
@@ -33,7 +34,7 @@ fn missing(steps: &[Step]) -> Vec<(u64, Obstacle)> {
     missing.collect()
 }
 
-/// All steps can be gone to, and none lies in the future.
+/// Asserts that the explanation is not empty and refers only to past events.
 fn check(run: &Run, steps: &[Step]) {
     assert!(!steps.is_empty());
     for step in steps {
@@ -168,8 +169,8 @@ fn a_candidate_in_a_minority_learns_who_is_missing_and_why() {
 
 #[test]
 fn an_entry_that_a_majority_has_is_not_committed_when_it_is_of_an_old_term() {
-    // Figure 8: the leader of term 3 has an entry of term 2, and nobody else
-    // can be reached for its own first entry.
+    // As in Figure 8, the leader of term 3 replicates an entry from term 2 before its own no-op
+    // entry reaches a majority.
     let text = "servers 3\noption batch 1\noption window 1\nlog 1: 1 2\nlog 2: 1\nlog 3: 1\nat 0ms partition 3 | rest\nat 0ms timeout 1\n";
     let mut run = run_of(text, 0);
     let old_term = |run: &Run| {
@@ -237,7 +238,7 @@ fn an_entry_without_a_majority_names_who_lacks_it_and_what_would_help() {
         });
         assert_eq!(remedy, Some((4, 2)), "{question:?}");
     }
-    // Doing as it says helps.
+    // Following the suggested remedy restores progress.
     let back = ask(&run, Question::Silence)
         .into_iter()
         .find_map(|step| match step.fact {
@@ -382,7 +383,8 @@ fn every_event_of_a_long_run_can_be_asked_about() {
     }
 }
 
-/// A server that starts has no timer from before its crash.
+/// The election timer starts again on restart, so the explanation ignores the time before the
+/// crash.
 #[test]
 fn after_a_restart_only_what_happened_since_counts() {
     let text = "servers 3\nat 1s crash 1\nat 1s partition 1 | rest\nat 1500ms restart 1\n";

@@ -1,4 +1,4 @@
-//! A cluster of hosts that exchange messages as far as the test lets them.
+//! An in-memory cluster of test hosts in which the test decides which messages are delivered.
 
 use std::collections::BTreeSet;
 
@@ -9,14 +9,15 @@ use super::{Host, Mail, saved};
 #[derive(Clone, Debug)]
 pub(crate) struct Cluster {
     hosts: Vec<Host>,
-    /// Servers whose writes do not complete for now.
+    /// Servers whose writes are currently stalled.
     pub(crate) slow_disks: BTreeSet<u64>,
-    /// Everything that was delivered, for counting.
+    /// Every message delivered so far.
     pub(crate) delivered: Vec<Mail>,
 }
 
 impl Cluster {
-    /// Servers 1, 2, … with these logs; all have reached `term`.
+    /// Creates servers 1, 2, … in `term`. Each element of `logs` lists the entry terms of one
+    /// server's log.
     pub(crate) fn new(term: u64, logs: &[&[u64]], adjust: impl Fn(&mut Config)) -> Cluster {
         let size = logs.len() as u64;
         let host = |(log, id): (&&[u64], u64)| {
@@ -35,7 +36,7 @@ impl Cluster {
         &mut self.hosts[id as usize - 1]
     }
 
-    /// The server loses its memory and starts from its disk.
+    /// Restarts a server from its disk, discarding its volatile state.
     pub(crate) fn restart(&mut self, id: u64) {
         let host = self.host(id);
         let config = host.server.config().clone();
@@ -43,8 +44,8 @@ impl Cluster {
         *host = Host::new(config, size, host.disk.clone(), id);
     }
 
-    /// Disks work and messages travel until all is quiet. Those that `passes`
-    /// refuses are lost.
+    /// Completes writes and delivers messages until no server sends any more. Drops the messages
+    /// for which `allow` returns `false`.
     pub(crate) fn exchange(&mut self, passes: impl Fn(&Mail) -> bool) {
         loop {
             let mut mail = Vec::new();
@@ -67,13 +68,13 @@ impl Cluster {
         }
     }
 
-    /// Messages travel between these servers only.
+    /// Runs `exchange`, delivering only messages between the servers in `ids`.
     pub(crate) fn exchange_among(&mut self, ids: &[u64]) {
         self.exchange(|message| ids.contains(&message.from.0) && ids.contains(&message.to.0));
     }
 
-    /// Elects `id` in exactly `term` with the votes of `ids`. Its first
-    /// AppendEntries are lost.
+    /// Makes `id` campaign until it reaches `term`, with only the servers in `ids` voting. If it
+    /// wins, its initial AppendEntries requests are dropped.
     pub(crate) fn elect(&mut self, id: u64, term: u64, ids: &[u64]) {
         while self.host(id).server.term().0 < term {
             assert!(!self.host(id).server.is_leader(), "a leader has its term");
@@ -89,13 +90,13 @@ impl Cluster {
         assert_eq!(self.host(id).server.term().0, term);
     }
 
-    /// A leader's heartbeat is due, and what follows from it happens.
+    /// Fires the heartbeat timer of leader `id`, then exchanges messages among `ids`.
     pub(crate) fn heartbeat_among(&mut self, id: u64, ids: &[u64]) {
         self.host(id).time_out();
         self.exchange_among(ids);
     }
 
-    /// How often this follower said no.
+    /// Returns the number of AppendEntries rejections delivered from `follower`.
     pub(crate) fn refusals_of(&self, follower: u64) -> usize {
         let refused = |message: &&Mail| {
             let no = matches!(message.body, Body::AppendEntriesRejected { .. });

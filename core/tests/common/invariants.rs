@@ -1,5 +1,6 @@
-//! What must hold in one server after every step, whatever it was given: the
-//! local invariants that `LogCabin` checks.
+//! Single-server invariants that must hold after every step, whatever the input.
+//!
+//! They are modeled on the local invariants that `LogCabin` checks.
 
 use std::fmt::Debug;
 
@@ -7,7 +8,8 @@ use raftworks_core::{Index, Role, ServerId, Term};
 
 use super::Raft;
 
-/// What is compared between two moments of one incarnation.
+/// The part of a server's state that is compared before and after a step. Samples from either side
+/// of a restart are not comparable.
 #[derive(Clone, Debug)]
 pub(crate) struct Seen {
     term: Term,
@@ -37,7 +39,8 @@ fn ensure(holds: bool, what: &str, details: impl Debug) -> Result<(), String> {
     }
 }
 
-/// Each line of this function is one invariant.
+/// Checks every invariant on `server`, given its state before the step. The error describes the
+/// first violation.
 pub(crate) fn check(before: &Seen, server: &Raft) -> Result<(), String> {
     check_log(server)?;
     check_configuration(server)?;
@@ -81,7 +84,8 @@ pub(crate) fn check(before: &Seen, server: &Raft) -> Result<(), String> {
         both,
     )?;
     ensure(
-        // A leader steps down within its term when it finds no quorum or is removed.
+        // The reverse is allowed: a leader steps down within its term if it loses its quorum or is
+        // removed.
         !same_term || before.role != Role::Follower || now.role != Role::Leader,
         "leaders are elected in a term of their own",
         both,
@@ -112,7 +116,7 @@ fn check_log(server: &Raft) -> Result<(), String> {
 
 fn check_configuration(server: &Raft) -> Result<(), String> {
     let log = server.log();
-    // What a snapshot covers counts as it was at its end.
+    // Entries that the snapshot covers are represented by the snapshot's own configuration.
     let covered = server.snapshot().map_or(Index::ZERO, |s| s.last.index);
     let entries = log.range(covered.next(), log.last().index);
     let latest = entries.filter_map(|entry| Some((entry.index, entry.configuration()?)));

@@ -1,7 +1,7 @@
-//! What the tests of the core share: short names for long values, a host that
-//! runs one server (this file), a cluster of hosts (`cluster`) and what must
-//! hold after every step (`invariants`). The test decides which writes reach
-//! the disk, which are reported, and which messages arrive.
+//! Shared test harness: constructors for messages and logs, and a [`Host`] that drives one server.
+//!
+//! Nothing happens in the background. The test decides when a write reaches the disk, when the
+//! server is told that it has, and which messages arrive.
 
 use std::collections::VecDeque;
 
@@ -15,7 +15,7 @@ pub(crate) mod cluster;
 pub(crate) mod invariants;
 
 pub(crate) type Bytes = Vec<u8>;
-/// Keeps what a server decides, for tests that want to know.
+/// An observer that records the server's notes while enabled.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Ear {
     pub(crate) listens: bool,
@@ -44,8 +44,8 @@ pub(crate) fn voters(size: u64) -> Configuration {
     Configuration::new((1..=size).map(ServerId).collect()).expect("a configuration")
 }
 
-/// Entries with these terms that follow `previous`. What they carry is made of
-/// their position, so that two entries of one position are one entry.
+/// Builds entries with the given terms, starting at index `previous + 1`. Each command is derived
+/// from the entry's term and index, so entries at the same position are equal.
 pub(crate) fn entries_after(previous: u64, terms: &[u64]) -> Vec<Entry<Bytes>> {
     let entry = |(&term, index): (&u64, u64)| Entry {
         index: Index(index),
@@ -59,7 +59,7 @@ pub(crate) fn entries_after(previous: u64, terms: &[u64]) -> Vec<Entry<Bytes>> {
         .collect()
 }
 
-/// A disk with this log, whose server had reached `term` and not voted in it.
+/// Builds a persisted state with the given current term, no vote, and one entry per term in `log`.
 pub(crate) fn saved(term: u64, log: &[u64]) -> Saved<Bytes> {
     Saved {
         hard_state: HardState {
@@ -114,7 +114,7 @@ pub(crate) fn terms(server: &Raft) -> Vec<u64> {
     all.map(|entry| entry.term.0).collect()
 }
 
-/// A write that the server asked for, with the entries as they were then.
+/// A write requested by the server, with a copy of its entries taken at the time of the request.
 #[derive(Clone, Debug)]
 pub(crate) struct DiskWrite {
     pub(crate) id: WriteId,
@@ -142,24 +142,24 @@ impl DiskWrite {
     }
 }
 
-/// One server with its disk and its mail.
+/// A server under test, with its clock, its disk and a record of its outputs.
 #[derive(Clone, Debug)]
 pub(crate) struct Host {
     pub(crate) server: Raft,
-    /// Its own clock.
+    /// The server's local time.
     pub(crate) now: Time,
-    /// What the disk would return after a crash.
+    /// The durable state, which survives a crash.
     pub(crate) disk: Saved<Bytes>,
-    /// Asked for, and not on the disk.
+    /// Writes that have been requested but have not reached the disk, oldest first.
     pub(crate) unwritten: VecDeque<DiskWrite>,
-    /// On the disk, and not reported.
+    /// Writes that have reached the disk but have not been reported to the server.
     pub(crate) unreported: Vec<WriteId>,
     pub(crate) sent: Vec<Mail>,
-    /// What this incarnation applied.
+    /// Entries applied since the last restart or snapshot restore.
     pub(crate) applied: Vec<Entry<Bytes>>,
-    /// The snapshots that replaced the state machine.
+    /// The last position of each snapshot that the state machine was restored from.
     pub(crate) restored: Vec<Position>,
-    /// How its reads ended: with an index, or not at all.
+    /// Finished reads, each with its read index or the reason it was refused.
     pub(crate) reads: Vec<(ReadId, Result<Index, ReadRefusal>)>,
 }
 
@@ -198,18 +198,18 @@ impl Host {
         }
     }
 
-    /// Server `id` of a cluster of `size`, started from this disk.
+    /// Starts server `id` of a cluster of `size` from `disk`, with the default settings.
     pub(crate) fn start(id: u64, size: u64, disk: Saved<Bytes>) -> Host {
         Host::new(Config::new(ServerId(id)), size, disk, id)
     }
 
-    /// Server 1 of a cluster of `size`, elected in `term` from a disk with this
-    /// log. Nothing it sent so far is kept.
+    /// Starts server 1 of a cluster of `size` with the given log and elects it in `term`. Discards
+    /// the messages sent so far.
     pub(crate) fn leader(size: u64, term: u64, log: &[u64]) -> Host {
         Host::start(1, size, saved(term - 1, log)).elected()
     }
 
-    /// Wins an election with every vote.
+    /// Runs an election in which every voter grants its vote, then discards the messages sent.
     pub(crate) fn elected(mut self) -> Host {
         self.server.campaign(Time(0));
         self.settle();
@@ -242,16 +242,16 @@ impl Host {
         self.server.receive(self.now, message)
     }
 
-    /// Hands over a message that the server must take, and takes what it wants
-    /// done; writes stay under way.
+    /// Delivers a message and polls the outputs, leaving writes pending. Panics if the server
+    /// returns an error.
     pub(crate) fn receive(&mut self, from: u64, term: u64, body: Body<Bytes>) {
         self.try_receive(from, term, body).expect("a fair message");
         self.poll();
     }
 
-    /// Lets the deadline pass.
+    /// Advances the clock to the server's next deadline and polls the outputs.
     pub(crate) fn time_out(&mut self) {
-        // A server that does not vote waits for nothing.
+        // A non-voter has no deadline.
         self.now = self.server.deadline().unwrap_or(self.now).max(self.now);
         self.server.advance(self.now);
         self.poll();
@@ -263,7 +263,7 @@ impl Host {
         proposed.expect("a leader takes commands")
     }
 
-    /// Takes all outputs. Writes stay under way.
+    /// Drains the server's outputs, leaving writes pending.
     pub(crate) fn poll(&mut self) {
         while let Some(output) = self.server.poll() {
             match output {
@@ -301,7 +301,8 @@ impl Host {
         }
     }
 
-    /// The oldest write reaches the disk. Nobody is told yet.
+    /// Persists the oldest pending write without telling the server. Returns `false` if there is
+    /// none.
     pub(crate) fn land(&mut self) -> bool {
         let Some(write) = self.unwritten.pop_front() else {
             return false;
@@ -311,7 +312,8 @@ impl Host {
         true
     }
 
-    /// Reports one of the writes that reached the disk.
+    /// Reports a persisted write to the server, chosen by `index` modulo the number of unreported
+    /// writes. Returns `false` if there is none.
     pub(crate) fn report(&mut self, place: usize) -> bool {
         if self.unreported.is_empty() {
             return false;
@@ -322,26 +324,25 @@ impl Host {
         true
     }
 
-    /// The oldest write completes.
+    /// Persists the oldest pending write and reports the oldest unreported one.
     pub(crate) fn complete(&mut self) {
         assert!(self.land(), "a write is under way");
         assert!(self.report(0));
     }
 
-    /// Does everything that can be done without the network.
+    /// Polls the outputs and completes writes until none remain.
     pub(crate) fn settle(&mut self) {
         self.poll();
         while self.land() || self.report(0) {}
     }
 
-    /// Settles and takes what was sent since the last time, as receiver, term
-    /// and body.
+    /// Completes all writes, then drains the sent messages as `(recipient, term, body)`.
     pub(crate) fn answers(&mut self) -> Vec<(u64, u64, Body<Bytes>)> {
         self.settle();
         self.taken()
     }
 
-    /// Takes what was sent since the last time.
+    /// Drains the sent messages as `(recipient, term, body)`, with round numbers zeroed.
     pub(crate) fn taken(&mut self) -> Vec<(u64, u64, Body<Bytes>)> {
         let sent = std::mem::take(&mut self.sent);
         sent.into_iter()
@@ -350,7 +351,7 @@ impl Host {
     }
 }
 
-/// A body as if it had been sent before any round: most tests are not about those.
+/// Zeroes the round number in `body`, so that tests that are not about rounds can compare messages.
 pub(crate) fn without_round(mut body: Body<Bytes>) -> Body<Bytes> {
     match &mut body {
         Body::AppendEntries { round, .. }

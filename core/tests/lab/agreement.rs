@@ -1,4 +1,4 @@
-//! 3B: log replication.
+//! MIT 6.5840 lab 3B: log replication.
 
 use crate::lab::{command, each};
 
@@ -8,7 +8,7 @@ fn basic_agree_3b() {
         for number in 1..=3 {
             assert_eq!(net.with(&command(number)), 0, "before it was proposed");
             let position = net.one(&command(number), 3);
-            // After the leader's own entry.
+            // Index 1 is the leader's no-op entry.
             assert_eq!(position.index.0, number + 1);
         }
     });
@@ -36,7 +36,7 @@ fn follower_failure_3b() {
         net.one(&command(102), 2);
         net.wait_ms(1_000);
         net.one(&command(103), 2);
-        // The other one goes, too: nothing commits.
+        // With the second follower disconnected too, nothing can commit.
         let leader = net.check_one_leader();
         for id in net.ids() {
             if id != leader {
@@ -134,7 +134,8 @@ fn rejoin_3b() {
                 .expect("it believes that it leads");
         }
         net.one(&command(105), 2);
-        // The next leader goes, and the first comes back with what nobody has.
+        // Disconnect the new leader and reconnect the old one, whose last entries were never
+        // replicated.
         let second = net.check_one_leader();
         net.disconnect(second);
         net.connect(first);
@@ -158,7 +159,7 @@ fn backup_3b() {
             .into_iter()
             .filter(|id| ![first, companion].contains(id))
             .collect();
-        // Fifty entries that cannot be committed, in a group of two.
+        // Append 50 entries in a minority of two, where they cannot commit.
         for &id in &three {
             net.disconnect(id);
         }
@@ -174,7 +175,7 @@ fn backup_3b() {
         for number in 0..50 {
             net.one(&command(2_000 + number), 3);
         }
-        // Fifty more that cannot be, in another group of two.
+        // Append 50 more that cannot commit, in a different minority of two.
         let second = net.check_one_leader();
         let out = three
             .iter()

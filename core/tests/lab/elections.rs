@@ -1,4 +1,4 @@
-//! 3A: leader election.
+//! MIT 6.5840 lab 3A: leader election.
 
 use crate::lab::each;
 
@@ -21,10 +21,10 @@ fn re_election_3a() {
         net.disconnect(first);
         let second = net.check_one_leader();
         assert_ne!(first, second);
-        // The old leader comes back and disturbs nobody for long.
+        // When the old leader rejoins, the cluster settles on one leader again.
         net.connect(first);
         let second = net.check_one_leader();
-        // Without a majority there is no leader that anybody hears.
+        // Without a connected majority, no connected server becomes leader.
         let other = second % 3 + 1;
         net.disconnect(second);
         net.disconnect(other);

@@ -1,6 +1,5 @@
-//! A network of servers on a simulated clock, with the ways to break it that
-//! the laboratory has: servers are disconnected, crash and start again, messages
-//! are slow, lost and out of order.
+//! A simulated cluster with the faults used by the MIT 6.5840 tests: disconnections, crashes and
+//! restarts, and delayed, lost or reordered messages.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
@@ -13,25 +12,25 @@ use raftworks_core::{
 
 pub(crate) type Bytes = Vec<u8>;
 
-/// How the network treats messages.
+/// The network's delay and loss model.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Network {
     Reliable,
-    /// Up to 26 ms of delay, one message in ten is lost.
+    /// Delays messages by up to 26 ms and drops one in ten.
     Unreliable,
-    /// And two answers in three come 200 ms to 2.2 s late.
+    /// Like `Unreliable`, but also delays two replies in three by 200 ms to 2.2 s.
     Reordering,
 }
 
 pub(crate) struct Node {
     pub(crate) server: Server<Bytes>,
     disk: Saved<Bytes>,
-    /// The snapshot that the disk has, and the one that arrives.
+    /// The bytes of the snapshot on disk.
     image: Vec<u8>,
     arriving: Vec<u8>,
     pub(crate) up: bool,
     pub(crate) connected: bool,
-    /// What was applied, by index from 1 on; `None` is an entry without a command.
+    /// Applied commands, starting at index 1. An entry without a command is `None`.
     pub(crate) applied: Vec<Option<Bytes>>,
 }
 
@@ -39,13 +38,13 @@ pub(crate) struct Net {
     pub(crate) nodes: Vec<Node>,
     pub(crate) now: u64,
     pub(crate) network: Network,
-    /// Take a snapshot after so many entries.
+    /// Number of applied entries between snapshots, or `None` to take no snapshots.
     pub(crate) snapshot_every: Option<u64>,
     adjust: fn(&mut Config),
     queue: BinaryHeap<Reverse<(u64, u64)>>,
     mail: BTreeMap<u64, Message<Bytes>>,
     random: u64,
-    /// Requests sent, and bytes of commands and snapshots in them.
+    /// Number of requests sent. `bytes` totals the commands and snapshot data in them.
     pub(crate) requests: u64,
     pub(crate) bytes: u64,
 }
@@ -99,12 +98,12 @@ impl Net {
         self.random
     }
 
-    /// A number below `bound`.
+    /// Returns a random number less than `bound`, or 0 if `bound` is 0.
     pub(crate) fn below(&mut self, bound: u64) -> u64 {
         self.random() % bound.max(1)
     }
 
-    /// Lets so much time pass.
+    /// Runs the simulation for `ms` milliseconds.
     pub(crate) fn wait_ms(&mut self, ms: u64) {
         let end = self.now + ms * 1_000;
         loop {
@@ -148,7 +147,7 @@ impl Net {
         self.drive(to);
     }
 
-    /// Takes everything that a server wants done.
+    /// Drains and handles the outputs of one server. Writes complete immediately.
     pub(crate) fn drive(&mut self, place: usize) {
         while let Some(output) = self.nodes[place].server.poll() {
             match output {
@@ -285,7 +284,7 @@ impl Net {
         }
     }
 
-    /// Nobody applies what another server did not.
+    /// Asserts that the server's applied entries agree with those of every other server.
     fn check_agreement(&self, place: usize) {
         let ours = &self.nodes[place].applied;
         for other in &self.nodes {
@@ -297,7 +296,7 @@ impl Net {
     }
 }
 
-/// What a reader of the laboratory does.
+/// Operations for tests, modeled on the lab's test harness.
 impl Net {
     pub(crate) fn node(&mut self, id: u64) -> &mut Node {
         &mut self.nodes[id as usize - 1]
@@ -320,7 +319,7 @@ impl Net {
         node.up = false;
         node.connected = false;
         node.arriving.clear();
-        // What has arrived of a snapshot is on the disk in this laboratory.
+        // A crash discards any partially received snapshot.
         node.disk.partial = None;
     }
 
@@ -336,7 +335,7 @@ impl Net {
         self.drive(id as usize - 1);
     }
 
-    /// Proposes to this server.
+    /// Proposes `command` to server `id`. Returns `None` if the server is down or refuses.
     pub(crate) fn propose(&mut self, id: u64, command: &[u8]) -> Option<Position> {
         let now = Time(self.now);
         let node = self.node(id);
@@ -348,7 +347,7 @@ impl Net {
         proposed
     }
 
-    /// How many servers applied this command at this entry.
+    /// Returns the number of servers that have applied `command` at the index of `at`.
     pub(crate) fn applied_by(&self, at: Position, command: &[u8]) -> usize {
         let has = |node: &&Node| {
             let entry = node.applied.get(at.index.0 as usize - 1);
@@ -357,13 +356,13 @@ impl Net {
         self.nodes.iter().filter(has).count()
     }
 
-    /// How many servers applied this command anywhere.
+    /// Returns the number of servers that have applied `command` at any index.
     pub(crate) fn with(&self, command: &[u8]) -> usize {
         let has = |node: &&Node| node.applied.iter().any(|e| e.as_deref() == Some(command));
         self.nodes.iter().filter(has).count()
     }
 
-    /// The connected server that leads the highest term, if one does.
+    /// Returns the running, connected leader with the highest term, if any.
     pub(crate) fn leader(&self) -> Option<u64> {
         let leads = |node: &&Node| node.up && node.connected && node.server.is_leader();
         let leaders = self.nodes.iter().filter(leads);
@@ -371,7 +370,7 @@ impl Net {
         Some(leader.server.id().0)
     }
 
-    /// Waits for a leader; in no term are there two.
+    /// Waits up to 10 s for a leader and returns it. Panics if there is none, or if a term has two.
     pub(crate) fn check_one_leader(&mut self) -> u64 {
         for _ in 0..20 {
             self.wait_ms(500);
@@ -389,7 +388,8 @@ impl Net {
         panic!("nobody was elected in 10 s");
     }
 
-    /// Gets a command applied by so many servers, whoever leads, in 10 s.
+    /// Proposes `command`, retrying as leaders change, until `servers` servers have applied it.
+    /// Panics after 10 s.
     pub(crate) fn one(&mut self, command: &[u8], servers: usize) -> Position {
         let end = self.now + 10_000_000;
         while self.now < end {

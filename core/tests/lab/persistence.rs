@@ -1,4 +1,4 @@
-//! 3C: persistence, Figure 8, and networks that cannot be relied on.
+//! MIT 6.5840 lab 3C: persistence, Figure 8 and unreliable networks.
 
 use crate::lab::net::{Net, Network};
 use crate::lab::{command, each};
@@ -82,7 +82,9 @@ fn persist_3_3c() {
     });
 }
 
-/// Leaders crash soon after they were proposed to, and come back at random.
+/// Repeatedly takes down the leader shortly after a proposal and brings servers back at random. If
+/// `reorder_from` is less than `steps`, leaders are disconnected instead of crashed, and replies
+/// are reordered from that step on.
 fn figure_8(net: &mut Net, steps: u64, reorder_from: u64) {
     net.one(&command(0), 1);
     let mut up = 5;
@@ -163,8 +165,8 @@ fn unreliable_agree_3c() {
     });
 }
 
-/// Three clients write while servers crash and links are cut; whatever was
-/// acknowledged is there in the end.
+/// Runs three clients while servers crash and disconnect, then asserts that every server applies
+/// every acknowledged write.
 fn churn(net: &mut Net) {
     let mut acknowledged: Vec<Vec<u8>> = Vec::new();
     let mut number = 0;

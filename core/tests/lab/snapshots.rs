@@ -1,9 +1,10 @@
-//! 3D: log compaction.
+//! MIT 6.5840 lab 3D: log compaction.
 
 use crate::lab::net::{Net, Network};
 use crate::lab::{command, each};
 
-/// Rounds in which one server is away, and comes back to a compacted log.
+/// Runs 30 rounds of writes with snapshots enabled. In each round, one server is optionally
+/// disconnected or crashed and returns after the others have compacted their logs.
 fn rounds(net: &mut Net, network: Network, disconnects: bool, crashes: bool) {
     net.network = network;
     net.snapshot_every = Some(10);

@@ -1,4 +1,4 @@
-//! §5.1, §5.2 and §5.4.1: terms, roles, timeouts and votes.
+//! Tests for terms, roles, election timeouts and voting (§5.1, §5.2 and §5.4.1).
 
 use std::collections::BTreeSet;
 
@@ -44,8 +44,8 @@ fn a_higher_term_in_any_message_makes_a_follower_of_that_term() {
     }
 }
 
-// §5.1: requests are answered with the current term, so that the sender steps
-// down; answers are not answered. Nothing else happens.
+// §5.1: a stale request is refused with the current term, which makes the sender step down. A stale
+// reply is ignored.
 #[test]
 fn a_stale_term_changes_nothing_and_teaches_the_sender_the_current_one() {
     let table = [
@@ -167,7 +167,7 @@ fn one_vote_per_term_first_come_first_served_and_repeated_on_request() {
     }
 }
 
-// §5.2: a refused vote is no reason to wait longer for a leader.
+// §5.2: refusing a vote must not postpone the server's own election.
 #[test]
 fn only_a_granted_vote_and_a_leader_reset_the_election_timer() {
     let table = [
@@ -191,8 +191,8 @@ fn only_a_granted_vote_and_a_leader_reset_the_election_timer() {
     }
 }
 
-// §5.2: a higher term alone is no sign of a live leader, so a candidate's timer
-// goes on; a leader has no election timer until it steps down.
+// §5.2: a higher term alone does not indicate a live leader, so a candidate's timer keeps running.
+// A leader has no election timer until it steps down.
 #[test]
 fn a_higher_term_starts_the_election_timer_of_a_leader_only() {
     for (start, resets) in [(candidate as fn() -> Host, false), (leader, true)] {
@@ -217,7 +217,7 @@ fn a_candidate_that_hears_from_a_leader_of_its_term_or_a_later_one_follows_it() 
     }
 }
 
-/// Ten possible timeouts, as ten ticks.
+/// Returns settings with exactly ten possible election timeouts, 10 to 19 µs.
 fn ten_ticks(id: u64) -> Config {
     Config {
         election_timeout_min_us: 10,
@@ -245,7 +245,7 @@ fn election_timeouts_are_drawn_anew_and_every_value_of_the_range_occurs() {
     assert_eq!(as_candidate, (10..=19).collect());
 }
 
-// §5.2: most of the time only one server times out first.
+// §5.2: in most cases a single server times out first.
 #[test]
 fn the_first_timeout_of_five_servers_is_rarely_shared() {
     let mut hosts = [1, 2, 3, 4, 5].map(|id| Host::new(ten_ticks(id), 5, Saved::default(), id));

@@ -1,4 +1,4 @@
-//! Figures 7 and 8 of the paper, step by step.
+//! Step-by-step replays of Figures 7 and 8 of the Raft paper.
 
 use std::cell::Cell;
 
@@ -7,8 +7,8 @@ use raftworks_core::Index;
 use crate::common::cluster::Cluster;
 use crate::common::{accepted, terms};
 
-// Figure 7: whatever a follower lacks or has too much, the leader of term 8
-// repairs it, and one question per term that differs is enough (§5.3).
+// Figure 7, §5.3: the leader of term 8 repairs both missing and extraneous entries. With conflict
+// hints, it needs at most one probe per conflicting term.
 #[test]
 fn the_six_followers_of_figure_7_converge_after_at_most_one_refusal() {
     let leader: &[u64] = &[1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
@@ -23,7 +23,8 @@ fn the_six_followers_of_figure_7_converge_after_at_most_one_refusal() {
     let mut logs = vec![leader];
     logs.extend(table.iter().map(|(_, log, _)| *log));
     let mut cluster = Cluster::new(7, &logs, |_| {});
-    // c and d are ahead and refuse their vote; a, b, e and f make a majority.
+    // Followers c and d are more up to date and refuse to vote. With a, b, e and f, server 1 still
+    // has a majority.
     cluster.elect(1, 8, &[1, 2, 3, 4, 5, 6, 7]);
     cluster.heartbeat_among(1, &[1, 2, 3, 4, 5, 6, 7]);
     cluster.heartbeat_among(1, &[1, 2, 3, 4, 5, 6, 7]);
@@ -35,22 +36,22 @@ fn the_six_followers_of_figure_7_converge_after_at_most_one_refusal() {
     }
 }
 
-/// Figure 8 up to (c): server 1 has copied its entry of term 2 to a majority in
-/// term 4, and its own entry of term 4 to nobody.
+/// Replays Figure 8 up to (c). Server 1 leads term 4 and has replicated its entry from term 2 to a
+/// majority, but its entry from term 4 to no follower.
 fn figure_8_at_c() -> Cluster {
     let one = |config: &mut raftworks_core::Config| config.max_entries_per_message = 1;
     let mut cluster = Cluster::new(1, &[&[1_u64] as &[u64]; 5], one);
-    // (a) Server 1 leads term 2; its first entry reaches server 2.
+    // (a) Server 1 leads term 2 and replicates its first entry to server 2.
     cluster.elect(1, 2, &[1, 2, 3, 4, 5]);
     cluster.heartbeat_among(1, &[1, 2]);
     cluster.restart(1);
-    // (b) Server 5 leads term 3, elected by 3, 4 and itself.
+    // (b) Server 5 wins term 3 with votes from 3, 4 and itself.
     cluster.elect(5, 3, &[3, 4, 5]);
     cluster.restart(5);
-    // (c) Server 1 leads term 4 and goes on replicating.
+    // (c) Server 1 wins term 4 and resumes replication.
     cluster.elect(1, 4, &[1, 2, 3, 4]);
-    // Its question and then the entry of term 2 reach server 3; what follows,
-    // the entry of term 4, is lost.
+    // The probe and the entry from term 2 reach server 3. The next message, with the entry from
+    // term 4, is lost.
     let passed = Cell::new(0);
     cluster.host(1).time_out();
     cluster.exchange(|message| match (message.from.0, message.to.0) {
@@ -68,7 +69,7 @@ fn figure_8_at_c() -> Cluster {
 #[test]
 fn figure_8_an_old_entry_on_a_majority_is_not_committed_and_may_be_overwritten() {
     let mut cluster = figure_8_at_c();
-    // Server 2 has the entry too, and says so: a majority of five.
+    // Server 2 acknowledges the entry too, so three of the five servers are known to have it.
     let leader = cluster.host(1);
     leader.receive(2, 4, accepted(2));
     leader.sent.clear();
@@ -77,7 +78,7 @@ fn figure_8_an_old_entry_on_a_majority_is_not_committed_and_may_be_overwritten()
     assert_eq!(matched, [2, 2, 0, 0]);
     assert_eq!(leader.server.commit_index(), Index::ZERO);
     cluster.restart(1);
-    // (d) Server 5 is elected by 2, 3 and 4 and overwrites the entry.
+    // (d) Server 5 wins with votes from 2, 3 and 4, and overwrites the entry.
     cluster.elect(5, 5, &[2, 3, 4, 5]);
     cluster.heartbeat_among(5, &[1, 2, 3, 4, 5]);
     for id in 1..=5 {
@@ -93,7 +94,7 @@ fn figure_8_an_entry_of_the_own_term_on_a_majority_commits_all_before_it() {
     cluster.heartbeat_among(1, &[1, 2, 3]);
     assert_eq!(cluster.host(1).server.commit_index(), Index(3));
     assert_eq!(cluster.host(1).applied.len(), 3);
-    // Server 5 cannot be elected any more: only 4 would vote for it.
+    // Server 5 can no longer win, because only server 4 would vote for it.
     cluster.elect(5, 5, &[2, 3, 4, 5]);
     assert!(!cluster.host(5).server.is_leader());
     cluster.elect(2, 6, &[2, 3, 4, 5]);

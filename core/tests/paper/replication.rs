@@ -1,10 +1,10 @@
-//! §5.3 and §5.4.2: how entries travel, and when they are committed.
+//! Tests for log replication and commitment (§5.3 and §5.4.2).
 
 use raftworks_core::{Entry, Payload, ProposeRefusal, Role, ServerId, Time};
 
 use crate::common::{Host, accepted, append, at, entries_after, rejected, saved, terms};
 
-/// The indexes that a host has applied.
+/// Returns the indexes of the entries that `host` has applied.
 fn applied(host: &Host) -> Vec<u64> {
     host.applied.iter().map(|entry| entry.index.0).collect()
 }
@@ -31,7 +31,7 @@ fn a_proposal_travels_at_once_to_all_with_the_entry_before_it() {
     }
 }
 
-// §8, dissertation 6.4: the first entry of a leader is a no-op of its term.
+// §8, dissertation §6.4: a leader starts its term with a no-op entry.
 #[test]
 fn a_new_leader_starts_with_an_empty_entry_of_its_term() {
     let host = Host::leader(3, 2, &[1]);
@@ -116,8 +116,8 @@ fn a_majority_does_not_commit_an_entry_of_an_older_term() {
     }
 }
 
-// §5.3: "commit" is how far the leader is; a message vouches for what it
-// carries and for what comes before, and for nothing beyond.
+// §5.3: a request only verifies the log up to its last entry, so the follower's commit index stops
+// there even if the leader's is higher.
 #[test]
 fn a_follower_commits_what_the_message_verified_and_the_leader_committed() {
     let table: [(_, &[u64], u64, u64); 7] = [
@@ -137,7 +137,7 @@ fn a_follower_commits_what_the_message_verified_and_the_leader_committed() {
     }
 }
 
-// §5.3: commitIndex never goes back, whatever a late message says.
+// §5.3: the commit index never decreases, even if a delayed request carries a lower one.
 #[test]
 fn a_late_message_does_not_take_a_commit_back() {
     let mut host = Host::start(2, 3, saved(1, &[1, 1, 1]));
@@ -147,7 +147,7 @@ fn a_late_message_does_not_take_a_commit_back() {
     }
 }
 
-// §5.3: the consistency check, with a hint where the logs may still agree.
+// §5.3: the consistency check. A rejection hints at the last position where the logs may agree.
 #[test]
 fn a_follower_accepts_what_joins_its_log_and_hints_where_to_look_otherwise() {
     let table = [
@@ -168,7 +168,7 @@ fn a_follower_accepts_what_joins_its_log_and_hints_where_to_look_otherwise() {
     }
 }
 
-// §5.3: only a conflict removes entries, and then all that follow it.
+// §5.3: entries are removed only on a conflict, starting at the conflicting entry.
 #[test]
 fn conflicting_entries_are_replaced_and_matching_ones_kept() {
     let table: [(&[u64], _, &[u64], &[u64]); 8] = [
@@ -191,7 +191,7 @@ fn conflicting_entries_are_replaced_and_matching_ones_kept() {
     }
 }
 
-// §8: only leaders take commands, and the others say who leads.
+// §8: only the leader accepts proposals. Other servers name the leader if they know it.
 #[test]
 fn a_proposal_is_refused_with_a_reason_and_leaves_no_trace() {
     let mut host = Host::start(2, 3, saved(1, &[]));

@@ -1,4 +1,5 @@
-//! Random schedules for clusters of three and five.
+//! Runs clusters of three or five voters under random schedules, checking safety after every step
+//! and liveness once the faults stop.
 
 use std::fmt;
 
@@ -10,7 +11,7 @@ use raftworks_core::{
 use crate::random::cases;
 use crate::random::world::World;
 
-/// One thing that happens. Numbers count modulo what there is.
+/// One step of a schedule. Indexes are taken modulo the number of servers, messages or writes.
 #[derive(Clone, Copy, Debug)]
 enum Step {
     TimeOut(usize),
@@ -23,7 +24,7 @@ enum Step {
     Settle(usize),
     Crash(usize),
     Transfer(usize, usize),
-    /// Which server is asked, what for, and about whom.
+    /// A membership change: the server to submit it to, the kind of change, and its target.
     Change(usize, u8, usize),
     Snapshot(usize, u64),
     Read(usize, bool),
@@ -32,7 +33,7 @@ enum Step {
 #[derive(Clone)]
 struct Schedule {
     size: u64,
-    /// Which options are on, bit by bit.
+    /// Bit mask of the enabled options.
     options: u8,
     steps: Vec<Step>,
 }
@@ -80,7 +81,7 @@ fn schedule() -> impl Strategy<Value = Schedule> {
     })
 }
 
-/// What was done, or `None` when there was nothing to do.
+/// Executes `step` and returns a description of it, or `None` if it did not apply.
 fn take(world: &mut World, step: Step) -> Result<Option<String>, String> {
     let size = world.hosts.len();
     let in_flight = world.network.len();
@@ -175,7 +176,7 @@ fn take(world: &mut World, step: Step) -> Result<Option<String>, String> {
     Ok(done)
 }
 
-/// A change that somebody could want of this configuration.
+/// Builds a membership change of the given kind for the current configuration.
 fn change(
     now: &raftworks_core::Configuration,
     kind: u8,
@@ -199,7 +200,7 @@ fn change(
             })
         }
         _ => {
-            // Any voters, by the bits of a number.
+            // Use the bits of `target` to choose an arbitrary set of voters.
             let chosen = (0..size).filter(|place| who >> place & 1 == 1);
             let voters = chosen.map(|place| ServerId(place as u64 + 1)).collect();
             let leave = if kind == 6 {
@@ -218,7 +219,8 @@ fn change(
 type Outcome = Result<(World, Vec<String>), (String, Vec<String>)>;
 
 impl Schedule {
-    /// The world after all steps, or what went wrong; and what was done.
+    /// Runs all steps and returns the final cluster or the first violation, with a trace in both
+    /// cases.
     fn run(&self) -> Outcome {
         let options = self.options;
         let mut world = World::new(self.size, |config: &mut Config| {
@@ -252,8 +254,8 @@ impl Schedule {
     }
 }
 
-/// From now on nothing fails, and all clocks agree. Says how many deadlines
-/// passed until a new command was applied everywhere.
+/// Synchronizes the clocks and runs without faults until a new command is applied everywhere.
+/// Returns the number of deadlines that passed.
 fn heal(world: &mut World) -> Result<u32, String> {
     let mut now = world
         .hosts
@@ -289,7 +291,7 @@ fn heal(world: &mut World) -> Result<u32, String> {
     Err("no progress although nothing fails any more".into())
 }
 
-/// Whether everybody who takes part applied this command.
+/// Returns whether there is a leader and all its members except witnesses have applied `command`.
 fn all_have(world: &World, command: &[u8]) -> bool {
     let leading = world.hosts.iter().filter(|host| host.server.is_leader());
     let Some(leader) = leading.max_by_key(|host| host.server.term()) else {
@@ -304,7 +306,7 @@ fn all_have(world: &World, command: &[u8]) -> bool {
     members.all(|host| host.applied.iter().any(|entry| entry.payload == healed))
 }
 
-/// Disks work and messages arrive until all is quiet.
+/// Completes writes and delivers messages until the network is empty.
 fn exchange(world: &mut World) -> Result<(), String> {
     for _ in 0..1_000 {
         world.hosts.iter_mut().for_each(crate::common::Host::settle);

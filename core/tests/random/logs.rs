@@ -1,4 +1,4 @@
-//! Two logs that part in a random place, and majorities by brute force.
+//! Property tests for repairing a randomly diverged log and for computing the quorum index.
 
 use proptest::prelude::*;
 use raftworks_core::{Configuration, Index, ServerId};
@@ -7,7 +7,7 @@ use crate::common::cluster::Cluster;
 use crate::common::terms;
 use crate::random::cases;
 
-/// Terms that never fall: a start and steps of the given width.
+/// Returns non-decreasing terms: starting from `start`, each is `step * width` above the previous.
 fn climb(start: u64, width: u64, steps: &[u64]) -> Vec<u64> {
     let term = |term: &mut u64, step: &u64| {
         *term += step * width;
@@ -29,14 +29,14 @@ fn steps(length: usize) -> impl Strategy<Value = Vec<u64>> {
 proptest! {
     #![proptest_config(cases(256))]
 
-    /// §5.3: a follower is repaired, at the cost of at most one question for
-    /// each of its terms that differ, and one for being too short.
+    /// §5.3: repairing a follower costs at most one rejection per conflicting term, plus one if its
+    /// log is too short.
     #[test]
     fn any_follower_converges_with_one_question_per_term(
         (shared, ours, theirs) in (steps(12), steps(12), steps(90))
     ) {
-        // After the shared part the leader's terms are odd and the follower's
-        // even: one term had one leader, so they share none.
+        // After the common prefix, the leader's terms are odd and the follower's are even. A term
+        // has only one leader, so the diverging suffixes must not share one.
         let shared = climb(1, 2, &shared);
         let top = shared.last().copied().unwrap_or(1);
         let leader = [shared.clone(), climb(top + 2, 2, &ours)].concat();
@@ -54,8 +54,8 @@ proptest! {
         prop_assert!(questions <= distinct(&differing) + 1, "{} questions", questions);
     }
 
-    /// §5.3, cores.md R11: the index that a majority reached is the highest one
-    /// that some majority, taken from all subsets, has reached together.
+    /// §5.3, known bug R11: the quorum index is the highest index that every member of some
+    /// majority has reached.
     #[test]
     fn the_majority_index_is_that_of_the_best_majority(
         reached in prop::collection::vec(0..6_u64, 1..=7)

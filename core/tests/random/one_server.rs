@@ -1,4 +1,5 @@
-//! One server, told anything by anybody, with a disk that reports as it likes.
+//! Fuzzes a single server with arbitrary messages, API calls and write completions, checking its
+//! invariants after every step.
 
 use proptest::prelude::*;
 use std::sync::Arc;
@@ -12,7 +13,7 @@ use crate::common::invariants::{Seen, check};
 use crate::common::{Bytes, Host, saved};
 use crate::random::cases;
 
-/// A number that is interesting because of what the server holds.
+/// A number chosen relative to the server's current state, so that fuzzing hits boundary cases.
 #[derive(Clone, Copy, Debug)]
 enum Near {
     Below(u64),
@@ -36,14 +37,14 @@ impl Near {
 enum Said {
     RequestVote(Near, Near),
     Vote(bool),
-    /// The previous index, whether its term is as the server has it, the steps
-    /// between the entries' terms, whether their indexes count up, the commit.
+    /// Fields: the previous index, whether the previous term matches the server's log, the term
+    /// increments between entries, whether the entries are well formed, and the commit index.
     Append(Near, bool, Vec<u64>, bool, Near),
     Accepted(Near, bool),
     Rejected(Near, Near, Near),
     PreVote(Near, Near, Near),
     PreVoteReply(Near, bool),
-    /// The snapshot's last entry, its size, where the part begins, its length.
+    /// Fields: the snapshot's last term, last index and size, then the chunk's offset and length.
     Part(Near, Near, u64, u64, u64),
     PartReply(Near, u64, bool),
     TimeoutNow,
@@ -59,7 +60,7 @@ enum Step {
     Propose,
     Land,
     Report(usize),
-    /// A report of whatever write, true or not, as far as it has landed.
+    /// Reports an arbitrary write that has already reached the disk, possibly for a second time.
     Repeat(u64),
     Settle,
     Transfer(u64),
@@ -124,7 +125,7 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// The message that these words are, said to this server in `term`.
+/// Builds the body of a message in `term`, resolving relative numbers against the server's log.
 fn body(host: &Host, term: u64, said: &Said) -> Body<Bytes> {
     let last = host.server.log().last();
     let (last_term, last_index) = (last.term.0, last.index.0);
@@ -165,7 +166,7 @@ fn body(host: &Host, term: u64, said: &Said) -> Body<Bytes> {
     }
 }
 
-/// What the dissertation adds.
+/// Builds the messages for pre-votes, snapshots, leadership transfer and reads.
 fn said_besides(said: &Said, (term, last_term, last_index): (u64, u64, u64)) -> Body<Bytes> {
     let position = |term: Near, index: Near| Position {
         term: Term(term.to(last_term)),
@@ -226,7 +227,7 @@ fn entries(previous: Position, term: u64, steps: &[u64], fit: bool) -> Vec<Entry
     steps.iter().map(entry).collect()
 }
 
-/// Does one step and says what it was.
+/// Executes `step` and returns a description of it.
 fn take(host: &mut Host, step: &Step) -> Result<String, String> {
     match step {
         Step::Hear(from, term, said) => return hear(host, *from, *term, said),
@@ -283,7 +284,7 @@ fn hear(host: &mut Host, from: u64, term: Near, said: &Said) -> Result<String, S
     ))
 }
 
-/// What holds although everybody else may lie.
+/// Checks the invariants that must hold even if every peer is Byzantine.
 fn examine(host: &mut Host, before: &Seen) -> Result<(), String> {
     check(before, &host.server)?;
     for entry in &host.applied {

@@ -1,5 +1,4 @@
-//! A cluster in which everything that may happen happens when the schedule says
-//! so, and the safety properties of Figure 3, checked after every step.
+//! A cluster driven by a random schedule, with a checker for the safety properties of Figure 3.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +9,7 @@ use crate::common::{Bytes, Host, Mail, saved, voters};
 
 type Checked = Result<(), String>;
 
-/// The most messages under way; beyond them the oldest is lost.
+/// Capacity of the network. The oldest messages are dropped when it overflows.
 const MAX_IN_FLIGHT: usize = 256;
 
 pub(crate) struct World {
@@ -20,14 +19,14 @@ pub(crate) struct World {
     restarts: u64,
     bootstrap: Configuration,
     leaders: BTreeMap<Term, ServerId>,
-    /// Every vote that ever left a server.
+    /// Every vote ever sent, keyed by voter and term.
     votes: BTreeMap<(ServerId, Term), ServerId>,
-    /// What is committed, and in which term it was.
+    /// The committed entries, each with the term in which its commit was first observed.
     committed: Vec<(Entry<Bytes>, Term)>,
 }
 
 impl World {
-    /// `size` voters and two servers that nobody has added yet.
+    /// Creates `size` voters and two spare servers that have not joined yet.
     pub(crate) fn new(size: u64, adjust: impl Fn(&mut Config)) -> World {
         let bootstrap = voters(size);
         let hosts = (1..=size + 2).map(|id| {
@@ -64,7 +63,7 @@ impl World {
         heard.map_err(|error| format!("a fair message was refused: {error}"))
     }
 
-    /// The server loses its memory, and what had not reached the disk.
+    /// Restarts a server from its disk, losing its volatile state and pending writes.
     pub(crate) fn crash(&mut self, place: usize) {
         self.restarts += 1;
         let host = &mut self.hosts[place];
@@ -81,7 +80,7 @@ impl World {
         self.seen[place] = Seen::of(&host.server);
     }
 
-    /// Takes what was sent and checks everything.
+    /// Moves sent messages into the network and checks all invariants.
     pub(crate) fn observe(&mut self) -> Checked {
         for place in 0..self.hosts.len() {
             let sent = std::mem::take(&mut self.hosts[place].sent);
@@ -99,7 +98,8 @@ impl World {
         self.check_log_matching()
     }
 
-    /// What leaves is on the disk, and no vote is given twice, crash or not.
+    /// Checks that the message's term is durable and that no server votes for two candidates in a
+    /// term, even across restarts.
     fn check_promise(&mut self, place: usize, message: &Mail) -> Checked {
         let disk = &self.hosts[place].disk;
         if message.term > disk.hard_state.term {
@@ -118,9 +118,8 @@ impl World {
         Ok(())
     }
 
-    /// Commitment is justified (a quorum of disks has the entry, by the
-    /// configuration of whoever decided it), agreed upon, and what is applied is
-    /// committed.
+    /// Checks that a leader commits only entries that are durable on a quorum of its configuration,
+    /// that all servers agree on the committed entries, and that only those are applied.
     fn check_commits(&mut self, place: usize) -> Checked {
         let server = &self.hosts[place].server;
         let known = Index(self.committed.len() as u64);
@@ -141,7 +140,8 @@ impl World {
             };
             let decides = server.configuration();
             let (new, old) = (decides.members(), decides.outgoing());
-            // Who only heard of it may have a configuration that is ahead or behind.
+            // Only check leaders: a follower's configuration may be ahead of or behind the deciding
+            // one.
             if server.is_leader() && !(new.is_none_or(enough) && old.is_none_or(enough)) {
                 return Err(format!("committed without a quorum of disks: {entry:?}"));
             }
@@ -163,7 +163,7 @@ impl World {
         Ok(())
     }
 
-    /// Election Safety and Leader Completeness.
+    /// Checks Election Safety and Leader Completeness.
     fn check_leader(&mut self, place: usize) -> Checked {
         let server = &self.hosts[place].server;
         if !server.is_leader() {
@@ -183,8 +183,8 @@ impl World {
         }
     }
 
-    /// Log Matching: two logs are equal up to the last place where they have an
-    /// entry of the same term.
+    /// Checks Log Matching: any two logs are identical up to the last index at which their terms
+    /// agree.
     fn check_log_matching(&self) -> Checked {
         for (place, one) in self.hosts.iter().enumerate() {
             for other in &self.hosts[..place] {
@@ -206,7 +206,7 @@ impl World {
     }
 }
 
-/// The same entry, as far as a witness can know it.
+/// Returns whether two entries are equal, ignoring a payload that a witness does not store.
 fn same(one: &Entry<Bytes>, other: &Entry<Bytes>) -> bool {
     let omitted = |entry: &Entry<Bytes>| entry.payload == raftworks_core::Payload::Omitted;
     one == other || (one.position() == other.position() && (omitted(one) || omitted(other)))

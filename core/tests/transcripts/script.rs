@@ -1,4 +1,4 @@
-//! Reading a transcript and playing it.
+//! Parser and interpreter for transcript commands.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -13,7 +13,7 @@ use crate::common::{Bytes, Mail, accepted, append, at, rejected, request_vote, v
 use crate::transcripts::words;
 use crate::transcripts::world::{World, ids};
 
-/// The text with its answers written anew.
+/// Runs the commands in `text` and returns the transcript with freshly generated output.
 pub(crate) fn play(name: &str, text: &str) -> String {
     let mut world = None;
     let mut played = String::new();
@@ -44,7 +44,7 @@ pub(crate) fn play(name: &str, text: &str) -> String {
     played
 }
 
-/// A command: `verb`, plain words, and `key=value`s.
+/// A parsed command: a verb, positional arguments and `key=value` options.
 struct Line<'a> {
     file: &'a str,
     text: &'a str,
@@ -104,14 +104,14 @@ impl<'a> Line<'a> {
         self.words.contains(&word)
     }
 
-    /// `2->3`
+    /// Parses the first argument as a link, such as `2->3`.
     fn link(&self) -> (u64, u64) {
         let ends = self.word(0).split_once("->");
         let ends = ends.and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
         ends.unwrap_or_else(|| self.fail("a link such as 1->2"))
     }
 
-    /// `3@2`
+    /// Parses the option `key` as `index@term`, such as `3@2`. Defaults to the start of the log.
     fn position(&self, key: &str) -> Position {
         let Some(value) = self.keys.get(key) else {
             return Position::default();
@@ -189,7 +189,7 @@ fn cluster(line: &Line<'_>) -> World {
     let known = members.unwrap_or_else(|| crate::common::voters(servers));
     let config = |id: u64| {
         let mut config = Config::new(ServerId(id));
-        // Nobody times out unless the transcript says so.
+        // Use long, fixed timeouts so that timers fire only when the transcript asks for it.
         config.election_timeout_min_us = 1_000_000;
         config.election_timeout_max_us = 1_000_000;
         config.heartbeat_interval_us = 100_000;
@@ -230,7 +230,7 @@ fn act(world: &mut World, line: &Line<'_>) {
         "followers" => world.followers(line.number(0)),
         "propose" => propose(world, line),
         "disk" => {
-            // `disk 2 term=3 vote=1 log 1 1 2`
+            // Example: `disk 2 term=3 vote=1 log 1 1 2`
             let log = line.words.iter().skip(2).map(ToString::to_string);
             let log: Vec<String> = log.collect();
             let (id, term) = (line.number(0), line.key("term").unwrap_or(0));
@@ -270,7 +270,7 @@ fn propose(world: &mut World, line: &Line<'_>) {
     }
 }
 
-/// Writes, crashes, restarts.
+/// Runs a command that controls writes, disks, crashes or restarts.
 fn disks(world: &mut World, line: &Line<'_>) {
     let id = line.number(0);
     match line.verb {
@@ -378,7 +378,7 @@ fn links(world: &mut World, line: &Line<'_>) {
     }
 }
 
-/// A message that nobody sent: late, repeated, or made up.
+/// Injects a handwritten message, to simulate a delayed, duplicated or forged one.
 fn forge(world: &mut World, line: &Line<'_>) {
     let (from, to) = line.link();
     let term = line.key("term").unwrap_or_else(|| line.fail("a term"));
@@ -428,7 +428,7 @@ fn forge(world: &mut World, line: &Line<'_>) {
     });
 }
 
-/// What an administrator and readers ask for.
+/// Runs an administrative command, a read or a status query.
 fn maintenance(world: &mut World, line: &Line<'_>) {
     let id = line.number(0);
     let now: Time = world.host(id).now;

@@ -1,10 +1,10 @@
-//! How transcripts write what servers decide and send.
+//! Formats entries, configurations, messages and notes for transcripts.
 
 use raftworks_core::{Body, Configuration, Entry, Note, Payload, Position};
 
 use crate::common::Bytes;
 
-/// `3@2`: entry 3 of term 2.
+/// Formats a position as `index@term`, such as `3@2`.
 pub(crate) fn position(position: Position) -> String {
     format!("{}@{}", position.index, position.term)
 }
@@ -29,7 +29,8 @@ pub(crate) fn entry(entry: &Entry<Bytes>) -> String {
     format!("{index}@{term} {what}")
 }
 
-/// `{1 2 3}`, `{1 2 3}+{1 2 4}` while joint, learners and witnesses behind.
+/// Formats a configuration as `{1 2 3}`, or as `{1 2 3}+{1 2 4}` if it is joint, followed by any
+/// learners and witnesses.
 pub(crate) fn configuration(configuration: &Configuration) -> String {
     let ids = |list: &[raftworks_core::ServerId]| {
         let ids: Vec<String> = list.iter().map(ToString::to_string).collect();
@@ -119,12 +120,13 @@ pub(crate) fn body(body: &Body<Bytes>) -> String {
     }
 }
 
-/// A decision, by its name in the core and its fields.
+/// Formats a note as its variant name and fields.
 pub(crate) fn note(note: &Note) -> String {
     tidy(&format!("{note:?}"))
 }
 
-/// `LogBehind { candidate: Position { index: Index(1), term: Term(1) } }` is
+/// Shortens `Debug` output. For example,
+/// `LogBehind { candidate: Position { term: Term(1), index: Index(1) } }` becomes
 /// `LogBehind (candidate: 1@1)`.
 pub(crate) fn tidy(debug: &str) -> String {
     let mut text = debug.to_owned();

@@ -1,4 +1,5 @@
-//! The cluster that a transcript plays with: hosts, links, and what was seen.
+//! The cluster that transcript commands operate on: its hosts, its network and the output recorded
+//! so far.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,17 +12,17 @@ use crate::transcripts::words;
 pub(crate) struct World {
     pub(crate) hosts: BTreeMap<u64, Host>,
     pub(crate) down: BTreeSet<u64>,
-    /// Servers whose writes wait to be told.
+    /// Servers whose writes complete only on an explicit command.
     pub(crate) slow: BTreeSet<u64>,
     pub(crate) cut: BTreeSet<(u64, u64)>,
     pub(crate) flying: Vec<Mail>,
     pub(crate) known: Configuration,
-    /// What each server did since it was last looked at.
+    /// Output lines recorded since the last command.
     lines: Vec<String>,
     seen: BTreeMap<u64, Seen>,
-    /// What was applied at each index, by whoever was first.
+    /// The first entry that any server applied at each index.
     applied: BTreeMap<u64, (Term, Payload<Bytes>)>,
-    /// Where somebody applied something else, which Raft must not let happen.
+    /// The `(server, index)` pairs at which a State Machine Safety violation has been reported.
     apart: BTreeSet<(u64, u64)>,
     answered: BTreeMap<u64, usize>,
     pub(crate) shows_timers: bool,
@@ -56,7 +57,7 @@ impl World {
         world
     }
 
-    /// Whoever is no member waits to be added.
+    /// Returns the initial configuration of server `id`. A non-member starts out waiting to join.
     pub(crate) fn known_to(&self, id: u64) -> Configuration {
         if self.known.contains(ServerId(id)) {
             self.known.clone()
@@ -77,7 +78,7 @@ impl World {
         self.answered.insert(id, 0);
     }
 
-    /// Starts a server again from its disk.
+    /// Restarts a server from its disk.
     pub(crate) fn restart(&mut self, id: u64) {
         let known = self.known_to(id);
         let host = self.host(id);
@@ -87,7 +88,7 @@ impl World {
         self.begins(id);
     }
 
-    /// An operator makes these the members, on the disk of a server that is down.
+    /// Forces a new configuration onto the disk of a stopped server, as an operator would.
     pub(crate) fn force(&mut self, id: u64, members: Members) {
         let founders = self.known_to(id);
         let disk = &mut self.host(id).disk;
@@ -97,7 +98,8 @@ impl World {
         }
     }
 
-    /// Lets everything happen that needs no network, and writes down what did.
+    /// Completes writes, except on slow disks, then records each server's output and checks its
+    /// invariants.
     pub(crate) fn look(&mut self) {
         let ids: Vec<u64> = self.hosts.keys().copied().collect();
         for id in ids {
@@ -147,7 +149,8 @@ impl World {
         self.answered.insert(id, known + reads.len());
     }
 
-    /// The local invariants, and that nobody applies something else than others.
+    /// Checks the server's local invariants, and records a warning if it applied a different entry
+    /// than another server.
     fn check(&mut self, id: u64) {
         let host = &self.hosts[&id];
         let outcome = check(&self.seen[&id], &host.server);
@@ -171,7 +174,7 @@ impl World {
         self.lines.push(line);
     }
 
-    /// Forgets what was written down, except what must never be overlooked.
+    /// Discards the recorded output, except for safety warnings.
     pub(crate) fn forget_lines(&mut self) {
         self.lines.retain(|line| line.contains("!!"));
     }
@@ -180,7 +183,7 @@ impl World {
         std::mem::take(&mut self.lines)
     }
 
-    /// Delivers a message. What arrives at a server that is down is lost.
+    /// Delivers a message, or drops it if the recipient is down.
     pub(crate) fn deliver(&mut self, mail: Mail) {
         let to = mail.to.0;
         if self.down.contains(&to) {
@@ -193,7 +196,8 @@ impl World {
         self.look();
     }
 
-    /// Takes what is under way on a link: all of it, or the oldest or newest.
+    /// Removes and returns the messages in flight on `link`: all of them, or only the oldest or
+    /// newest.
     pub(crate) fn take_some(&mut self, link: (u64, u64), oldest: bool, newest: bool) -> Vec<Mail> {
         let mut mail = self.take(|mail| (mail.from.0, mail.to.0) == link);
         if newest {
@@ -205,7 +209,7 @@ impl World {
         mail
     }
 
-    /// Takes what flies and is wanted.
+    /// Removes and returns the in-flight messages that match `wanted`.
     pub(crate) fn take(&mut self, wanted: impl Fn(&Mail) -> bool) -> Vec<Mail> {
         let all = std::mem::take(&mut self.flying);
         let (taken, rest) = all.into_iter().partition(|mail| wanted(mail));
@@ -213,7 +217,7 @@ impl World {
         taken
     }
 
-    /// Delivers between these servers until all is quiet.
+    /// Delivers messages among `ids` until none remain. An empty slice means all servers.
     pub(crate) fn stabilize(&mut self, ids: &[u64]) {
         let among = |mail: &Mail| {
             let all = ids.is_empty();
@@ -244,7 +248,7 @@ impl World {
         self.look();
     }
 
-    /// One line per server.
+    /// Records one status line per server.
     pub(crate) fn state(&mut self) {
         let ids: Vec<u64> = self.hosts.keys().copied().collect();
         for id in ids {
@@ -276,7 +280,7 @@ impl World {
         }
     }
 
-    /// What a leader knows about the others.
+    /// Records the replication progress of each follower of leader `id`.
     pub(crate) fn followers(&mut self, id: u64) {
         let followers = self.hosts[&id].server.followers().to_vec();
         for one in followers {
@@ -292,8 +296,10 @@ impl World {
         }
     }
 
-    /// Gives a server a disk: term, vote, and entries as `1 1 2{1,2,3}`, with learners
-    /// `2{1,2,3+4}`, with witnesses `2{1,2,3~3}`.
+    /// Overwrites a server's disk and restarts the server.
+    ///
+    /// Each element of `log` is an entry's term, optionally followed by a configuration:
+    /// `2{1,2,3}`, `2{1,2,3+4}` with a learner, or `2{1,2,3~3}` with a witness.
     pub(crate) fn set_disk(&mut self, id: u64, term: u64, vote: Option<u64>, log: &[String]) {
         let mut entries = Vec::new();
         for (text, index) in log.iter().zip(1..) {
@@ -319,7 +325,7 @@ impl World {
     }
 }
 
-/// `1,2,3`, or `1 2 3`.
+/// Parses server IDs separated by commas or spaces.
 pub(crate) fn ids(text: &str) -> Vec<ServerId> {
     let words = text.split([',', ' ']).filter(|word| !word.is_empty());
     words

@@ -1,4 +1,5 @@
-//! Every property as it reads, over everything that was ever seen.
+//! The naive reference checker, which keeps the full history of a run and evaluates each property
+//! directly from its definition.
 
 mod past;
 
@@ -14,14 +15,14 @@ use crate::differential::view::{Item, Known, View};
 
 type Sent = Message<raftworks_sim::Command>;
 
-/// An election that was won.
+/// A won election, with the leader's log at the time it won.
 struct Election {
     term: u64,
     leader: ServerId,
     log: Vec<Item>,
 }
 
-/// Everything that was ever seen, and what of it was wrong.
+/// The full history of a run and the properties violated so far.
 pub(crate) struct Naive {
     first: Configuration,
     now: Vec<View>,
@@ -36,7 +37,7 @@ pub(crate) struct Naive {
     applied: BTreeMap<u64, Item>,
     states: BTreeMap<u64, BTreeMap<String, String>>,
     last_applied: BTreeMap<ServerId, u64>,
-    /// What a leader's followers were when last seen, by leader, term and follower.
+    /// The last observed match index, keyed by leader, term and follower.
     matched: BTreeMap<(ServerId, u64, ServerId), u64>,
     broken: BTreeSet<Property>,
 }
@@ -73,7 +74,7 @@ impl Naive {
         naive
     }
 
-    /// What was broken so far.
+    /// Returns the properties violated so far.
     pub(crate) fn broken(&self) -> &BTreeSet<Property> {
         &self.broken
     }
@@ -84,7 +85,7 @@ impl Naive {
         }
     }
 
-    /// Judges everything anew after one more event.
+    /// Records the latest event and checks all properties.
     pub(crate) fn observe(&mut self, world: &World) {
         let event = world.last_event().expect("an event").clone();
         let before = self.now.clone();
@@ -105,7 +106,7 @@ impl Naive {
             self.went_on(old, &new, &was);
             self.configuration(old, &new);
         }
-        // A configuration counts at once, also for entries before it.
+        // A configuration takes effect as soon as it is appended, even for earlier entries.
         self.count_by_latest();
         let sent = event.sent.iter().filter_map(|&id| world.flight(id));
         let sent = sent.filter(|flight| flight.copy_of.is_none());
@@ -141,7 +142,7 @@ impl Naive {
         }
     }
 
-    /// I8.
+    /// Checks I8 (Log Matching).
     fn log_matching(&mut self, place: usize, before: &View) {
         let mut same = true;
         let view = &self.now[place];
@@ -158,7 +159,8 @@ impl Naive {
         self.check(Property::LogMatching, same);
     }
 
-    /// Who holds what, and what is committed by that.
+    /// Records the entries that a completed write made durable, and any that are committed as a
+    /// result.
     fn disks(&mut self, event: &Event, before: &[View]) {
         let EventKind::Written { server, .. } = event.kind else {
             return;
@@ -182,20 +184,21 @@ impl Naive {
                 self.direct.insert(key);
             }
         }
-        // By what the leader had in its log before it heard of this.
+        // Also count against the configuration that the leader had before this event.
         let now = std::mem::replace(&mut self.now, before.to_vec());
         self.count_by_latest();
         self.now = now;
     }
 
-    /// The configuration that is latest in a log.
+    /// Returns the latest configuration in `log`, or the initial one if it has none.
     fn at(&self, log: &[Item]) -> Configuration {
         let latest = log.iter().rev();
         let mut latest = latest.filter_map(|(_, words)| self.configurations.get(words));
         latest.next().unwrap_or(&self.first).clone()
     }
 
-    /// Entries of its own term that a quorum of a leader's latest configuration holds.
+    /// Marks as committed each entry of a leader's current term that is durable on a quorum of its
+    /// latest configuration.
     fn count_by_latest(&mut self) {
         for view in self.now.iter().filter(|view| view.up && view.leads) {
             let latest = self.at(&view.log);
@@ -209,12 +212,13 @@ impl Naive {
         }
     }
 
-    /// Whether a log is committed up to its end.
+    /// Returns whether all of `log` is committed, given the directly committed `(index, term)`
+    /// pairs.
     fn committed(&self, log: &[Item], direct: &[(u64, u64)]) -> bool {
         log.is_empty() || direct.iter().any(|key| begins(&self.known[key], log))
     }
 
-    /// I4, and which votes arrived.
+    /// Checks I4 (Up-to-Date Vote) and records delivered votes.
     fn arrivals(&mut self, event: &Event, before: &[View]) {
         let EventKind::Delivered { packet, .. } = &event.kind else {
             return;
@@ -240,7 +244,7 @@ impl Naive {
         }
     }
 
-    /// I1's elections, and I5.
+    /// Records a new leader for I1 (Election Safety) and checks I5 (Quorum for Leadership).
     fn won(&mut self, old: &View, new: &View) {
         let led = old.leads && old.term == new.term && new.goes_on_from(old);
         if !new.up || !new.leads || led {
@@ -270,7 +274,7 @@ impl Naive {
         });
     }
 
-    /// I6, I7, I12 and I14, from one event to the next.
+    /// Checks I6, I7, I12 and I14, which compare a server's state before and after an event.
     fn went_on(&mut self, old: &View, new: &View, direct: &[(u64, u64)]) {
         if !new.goes_on_from(old) {
             if old.incarnation != new.incarnation || old.up != new.up {
@@ -299,7 +303,7 @@ impl Naive {
         self.check(Property::IndexOrder, order && grows);
     }
 
-    /// I18.
+    /// Checks I18 (Configuration Preconditions).
     fn configuration(&mut self, old: &View, new: &View) {
         let mine = self.elections.iter();
         let mut mine = mine.filter(|e| (e.term, e.leader) == (new.term, new.id));
@@ -345,7 +349,7 @@ impl Naive {
         self.check(Property::OneVotePerTerm, one);
     }
 
-    /// I2, I3, I6, I15 and I17.
+    /// Checks I2, I3, I6, I15 and I17, which apply to outgoing messages.
     fn sent(&mut self, message: &Sent) {
         let (from, to, term) = (message.from, message.to, message.term.0);
         let view = self.now[from.0 as usize - 1].clone();
@@ -394,7 +398,8 @@ impl Naive {
     }
 
     fn acknowledged(&mut self, view: &View, leader: ServerId, term: u64, claimed: u64) {
-        // Where a term has several leaders, each has its own followers.
+        // If a disabled rule gave this term several leaders, compare with the one being
+        // acknowledged.
         let elected = self.elections.iter().rev().filter(|e| e.term == term);
         let own = elected.clone().find(|e| e.leader == leader);
         let Some(election) = own.or(elected.clone().next()) else {
@@ -411,7 +416,7 @@ impl Naive {
         }
     }
 
-    /// I16.
+    /// Checks I16 (Match Index Truthful).
     fn matches(&mut self, view: &View) {
         if !view.up || !view.leads {
             return;
@@ -435,7 +440,7 @@ impl Naive {
             .retain(|(leader, _, follower), _| *leader != view.id || follows(*follower));
     }
 
-    /// I9.
+    /// Checks I9 (Commit Justified).
     fn commits(&mut self, old: &View, new: &View) {
         if new.goes_on_from(old) && new.commit > old.commit {
             let direct: Vec<(u64, u64)> = self.direct.iter().copied().collect();
@@ -445,7 +450,7 @@ impl Naive {
         }
     }
 
-    /// I20.
+    /// Checks I20 (Snapshot Consistency).
     fn snapshots(&mut self, old: &View, new: &View) {
         let Some((index, term, configuration)) = new.snapshot.clone() else {
             return;

@@ -1,4 +1,5 @@
-//! What the words mean: a quorum, one step, one log that begins with another one.
+//! Direct definitions of quorums, log prefixes and valid configuration changes for the naive
+//! checker.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +7,7 @@ use raftworks_sim::{Address, Configuration, Event, EventKind, Members, ServerId}
 
 use crate::differential::view::Item;
 
-/// Whether an event may have changed a server.
+/// Returns whether `event` may have changed the state of `server`.
 pub(crate) fn concerns(event: &Event, server: ServerId) -> bool {
     match &event.kind {
         EventKind::Delivered { message, .. } => message.to == Address::Server(server),
@@ -19,7 +20,7 @@ pub(crate) fn concerns(event: &Event, server: ServerId) -> bool {
     }
 }
 
-/// Whether a log begins with another one.
+/// Returns whether `log` starts with `prefix`.
 pub(crate) fn begins(log: &[Item], with: &[Item]) -> bool {
     log.len() >= with.len() && log[..with.len()] == *with
 }
@@ -47,7 +48,8 @@ pub(crate) fn decides(
     configuration.members().is_some() && { sets }.all(|set| quorum(set, servers, election))
 }
 
-/// Whether one configuration may follow another one.
+/// Returns whether `after` may directly follow `before`: a single-server change, or entering or
+/// leaving a joint configuration.
 pub(crate) fn one_step(before: &Configuration, after: &Configuration) -> bool {
     match (before.outgoing(), after.outgoing()) {
         (None, None) => {

@@ -1,18 +1,18 @@
-//! What anybody can see of a server after an event, its logs written out from the
-//! first entry on.
+//! A copy of a server's observable state after an event, with its logs expanded to include
+//! compacted entries.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use raftworks_sim::{Entry, Host, Mode, Payload, Position, Role, ServerId};
 
-/// One entry: its term, and what it carries in words.
+/// A log entry as its term and the `Debug` text of its payload.
 pub(crate) type Item = (u64, String);
 
-/// Logs that were seen: by the index and term of an entry, the log up to it.
+/// Every observed log prefix, keyed by the index and term of its last entry.
 pub(crate) type Known = BTreeMap<(u64, u64), Rc<Vec<Item>>>;
 
-/// What a leader believes of a follower.
+/// A leader's replication progress for one follower.
 #[derive(Clone)]
 pub(crate) struct Followed {
     pub(crate) id: ServerId,
@@ -21,7 +21,7 @@ pub(crate) struct Followed {
     pub(crate) regressed: bool,
 }
 
-/// A server.
+/// The observable state of one server.
 #[derive(Clone)]
 pub(crate) struct View {
     pub(crate) id: ServerId,
@@ -40,10 +40,11 @@ pub(crate) struct View {
     pub(crate) configuration: String,
     pub(crate) snapshot: Option<(u64, u64, String)>,
     pub(crate) followers: Vec<Followed>,
-    /// The first and last entry that its disk is writing.
+    /// The first and last index of the entries in the oldest pending write.
     pub(crate) writing: Option<(u64, u64)>,
     pub(crate) values: BTreeMap<String, String>,
-    /// It has, or had, entries whose commands it does not know.
+    /// Whether the server has ever held entries or a snapshot without their commands, as a witness
+    /// does.
     pub(crate) forgetful: bool,
 }
 
@@ -111,13 +112,13 @@ impl View {
         }
     }
 
-    /// Whether the other one is the same server before, without a crash between.
+    /// Returns whether the server was up in both views and did not restart between them.
     pub(crate) fn goes_on_from(&self, before: &View) -> bool {
         before.up && self.up && before.incarnation == self.incarnation
     }
 }
 
-/// The log on a disk from its first entry on, also when that was compacted.
+/// Returns the log on disk from index 1, including entries that have been compacted.
 fn disk_log(host: &Host, known: &Known, before: Option<&View>) -> Vec<Item> {
     let disk = host.disk();
     let entries: Vec<_> = disk.entries().collect();

@@ -1,8 +1,8 @@
-//! The scenario files of the project, the chapters of the course included.
+//! Loads the bundled scenario files, including the tutorial chapters.
 
 use std::path::Path;
 
-/// Each file's name without its ending, and its text.
+/// Returns the name (without extension) and contents of each scenario file, sorted by name.
 pub(crate) fn scenario_files() -> Vec<(String, String)> {
     let mut files = Vec::new();
     for folder in ["", "chapters/"] {

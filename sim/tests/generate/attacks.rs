@@ -1,4 +1,4 @@
-//! Anything that an attacker does.
+//! Proptest strategy for network attacks.
 
 use proptest::prelude::*;
 use raftworks_core::Term;

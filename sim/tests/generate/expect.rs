@@ -1,4 +1,4 @@
-//! What scenarios expect.
+//! Proptest strategies for scenario expectations.
 
 use proptest::prelude::*;
 use raftworks_core::{Index, ServerId, Term};

@@ -1,5 +1,4 @@
-//! Any scenario that the language can say, for tests that must hold for all of
-//! them.
+//! Proptest strategies that generate arbitrary valid scenarios.
 
 mod attacks;
 mod expect;
@@ -21,12 +20,12 @@ use raftworks_sim::{
 
 use settings::setting;
 
-/// Names that selectors use; every scenario gives them.
+/// Server names that selectors may use. Every generated scenario defines them.
 const NAMES: [&str; 2] = ["old", "second-leader"];
-/// Every scenario has at least so many servers.
+/// Minimum number of servers in a generated scenario.
 const SERVERS: u64 = 9;
 
-/// Whom most actions can mean: several words, too, of which a name can only be the first.
+/// Generates a selector or a list of selectors. A name can appear only at the start of a list.
 fn servers() -> impl Strategy<Value = Selector> {
     let more = prop_oneof![
         (1..=SERVERS).prop_map(|id| Selector::Server(ServerId(id))),
@@ -69,7 +68,7 @@ fn span() -> impl Strategy<Value = Span> {
     (0..5_000_000_u64, 0..5_000_000_u64).prop_map(|(a, b)| Span::between(a.min(b), a.max(b)))
 }
 
-/// A span that may be log-normal.
+/// Generates a uniform or log-normal delay distribution.
 fn spread() -> impl Strategy<Value = Span> {
     let tailed = span().prop_map(|span| Span::around(span.min_us, span.max_us));
     prop_oneof![span(), tailed]
@@ -128,7 +127,7 @@ fn message() -> impl Strategy<Value = MessageId> {
 }
 
 fn members() -> impl Strategy<Value = MemberSettings> {
-    // Each server is nothing, a voter, a learner or a witness; server 1 votes.
+    // Server 1 is a voter. Each other server is a non-member, voter, learner or witness.
     let parts = prop::collection::vec(0..4_u8, SERVERS as usize - 1);
     (parts, any::<bool>()).prop_map(|(parts, all_elect)| {
         let of = |wanted: &[u8]| {
@@ -162,7 +161,7 @@ fn read_mode() -> impl Strategy<Value = ReadMode> {
     )
 }
 
-/// A client that acts by itself.
+/// Generates the settings of a workload client.
 fn client() -> impl Strategy<Value = ClientSettings> {
     let spreads = &[Spread::Uniform, Spread::Zipf, Spread::Hot][..];
     let share = || 0..=500_000_u32;
@@ -177,7 +176,7 @@ fn client() -> impl Strategy<Value = ClientSettings> {
             |((pause, timeout_us, open), (keys, spread), wishes, rest, near)| {
                 let (reads_ppm, read_mode, cas_ppm) = wishes;
                 let (retry, duplicate_ppm, abandon_ppm) = rest;
-                // What does not wait for answers asks at intervals longer than nothing.
+                // An open-loop client needs a nonzero interval between requests.
                 let least = u64::from(open.is_some());
                 ClientSettings {
                     pause: Span::between(pause.min_us + least, pause.max_us + least),
@@ -197,7 +196,7 @@ fn client() -> impl Strategy<Value = ClientSettings> {
         )
 }
 
-/// Anything that changes the members.
+/// Generates a membership change.
 fn member_change() -> impl Strategy<Value = MemberChange> {
     let id = selector;
     prop_oneof![
@@ -213,7 +212,7 @@ fn member_change() -> impl Strategy<Value = MemberChange> {
     ]
 }
 
-/// What an administrator asks for.
+/// Generates a read, a client control action, an administrative action or a change of settings.
 fn maintenance_action() -> impl Strategy<Value = Action> {
     let by = || prop::option::of(selector());
     prop_oneof![
@@ -238,7 +237,7 @@ fn maintenance_action() -> impl Strategy<Value = Action> {
     ]
 }
 
-/// Any action.
+/// Generates any action.
 pub(crate) fn action() -> impl Strategy<Value = Action> {
     let text = || "(?s).{0,12}";
     prop_oneof![
@@ -294,7 +293,7 @@ fn fault(text: fn() -> &'static str) -> impl Strategy<Value = Action> {
     ]
 }
 
-/// Any time that can be written.
+/// Generates a time within the range that the language accepts.
 pub(crate) fn time() -> impl Strategy<Value = Time> {
     (0..3_600_000_000_u64).prop_map(Time)
 }
@@ -312,7 +311,7 @@ fn happening() -> impl Strategy<Value = Happening> {
     ]
 }
 
-/// Something that happens, maybe to the reader's client.
+/// Generates a trigger. Client events may be restricted to the user's client.
 fn trigger() -> impl Strategy<Value = Trigger> {
     (happening(), prop::option::of(selector()), any::<bool>()).prop_map(|(what, at, reader)| {
         let to_clients = matches!(what, Happening::GiveUp | Happening::Reply(_));
@@ -372,7 +371,8 @@ fn question() -> impl Strategy<Value = Question> {
 
 fn cluster() -> impl Strategy<Value = ClusterSettings> {
     let logs = prop::collection::btree_map(1..9_u64, 0..5_u64, 0..4);
-    // Logs are such as Raft could have left: the newest entry's leader was elected.
+    // Initial logs must be reachable in Raft: every server's term is at least that of the newest
+    // entry.
     let logs = (logs, 0..99_u64).prop_map(|(lengths, more)| {
         let newest = lengths.values().copied().max().unwrap_or(0);
         let log = |(id, length): (u64, u64)| InitialLog {
@@ -429,7 +429,7 @@ fn cluster() -> impl Strategy<Value = ClusterSettings> {
         )
 }
 
-/// Any scenario that could be written.
+/// Generates any valid scenario.
 pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
     let links = (servers(), servers(), change()).prop_map(|(from, to, change)| InitialLink {
         from,
@@ -463,7 +463,7 @@ pub(crate) fn scenario() -> impl Strategy<Value = Scenario> {
         )
 }
 
-/// Translates everything, if it is to be told, into something that looks foreign.
+/// If `translate` is set, adds a mock German translation of every text by reversing it.
 fn in_german(mut scenario: Scenario, told: bool) -> Scenario {
     let mut translations: Vec<Translation> = Vec::new();
     for of in scenario.texts().filter(|_| told) {
@@ -479,7 +479,7 @@ fn in_german(mut scenario: Scenario, told: bool) -> Scenario {
     scenario
 }
 
-/// Gives every name that selectors use.
+/// Returns the steps that define each of `NAMES`.
 fn names() -> impl Iterator<Item = Step> {
     NAMES.into_iter().map(|name| Step {
         line: 0,

@@ -1,4 +1,4 @@
-//! Any fault of the rarer kinds.
+//! Proptest strategy for the less common network, disk and clock faults.
 
 use proptest::prelude::*;
 use raftworks_core::Index;
@@ -6,7 +6,6 @@ use raftworks_sim::{ClockFault, DiskFault, Fault, Keeps, Rhythm, Shape};
 
 use super::{message, selector, spread};
 
-/// A fault of the rarer kinds.
 pub(super) fn rare_fault() -> impl Strategy<Value = Fault> {
     let who = selector;
     let time = || 1..9_000_000_u64;

@@ -1,4 +1,4 @@
-//! The options of Raft, and what single servers have for themselves.
+//! Proptest strategies for Raft options and per-server overrides.
 
 use proptest::prelude::*;
 use raftworks_core::{Rule as CoreRule, ServerId};
@@ -40,7 +40,8 @@ pub(super) fn setting() -> impl Strategy<Value = Setting> {
     ]
 }
 
-/// What one server has for itself. Its timers fit any that all have.
+/// Generates a per-server override. Its election timeout exceeds every generated heartbeat
+/// interval.
 fn own() -> impl Strategy<Value = Own> {
     let switches: [fn(bool) -> Own; 4] = [
         Own::PreVote,

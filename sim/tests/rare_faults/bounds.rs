@@ -1,4 +1,4 @@
-//! Clocks, and what is outside the contract.
+//! Tests for clock faults and for disk faults that break Raft's assumptions.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use raftworks_sim::{Hindrance, Run, Scenario, ServerId, Skipped, Time};
 
 use super::{act, already, did, is_sound, pair, run_to, term, until};
 
-/// What is outside the contract breaks what the paper promises, and the checks say so.
+/// Returns whether the scenario violates a property with any of 40 seeds.
 fn breaks(text: &str) -> bool {
     let scenario = Arc::new(Scenario::parse(text).expect(text));
     (1..=40).any(|seed| {
@@ -20,7 +20,7 @@ const HARDWARE: &str = "servers 3\nlatency 1ms..5ms\ndisk 1ms\nclient pause 5ms.
 
 #[test]
 fn lies_and_rolled_back_disks_lose_what_was_acknowledged() {
-    // A majority forgets what it said that it had, and elects somebody without it.
+    // A majority loses entries that it acknowledged, then elects a leader that lacks them.
     let lie = "at 1s isolate follower\nat 1s disk all lying\nat 1600ms crash all\n\
                at 1700ms heal\nat 1800ms restart all\n";
     assert!(breaks(&format!("{HARDWARE}{lie}")));
@@ -30,7 +30,7 @@ fn lies_and_rolled_back_disks_lose_what_was_acknowledged() {
     let truncated = "at 1s isolate follower\nat 1600ms disk all loses 3\n\
                      at 1700ms heal\nat 1800ms restart all\n";
     assert!(breaks(&format!("{HARDWARE}{truncated}")));
-    // The same crashes with honest disks are harmless.
+    // The same crashes are harmless with reliable disks.
     let honest = "at 1s isolate follower\nat 1600ms crash all\n\
                   at 1700ms heal\nat 1800ms restart all\n";
     assert!(!breaks(&format!("{HARDWARE}{honest}")));
@@ -51,7 +51,7 @@ fn what_a_snapshot_covers_is_not_lost_with_the_log() {
             let host = run.world().host(ServerId(id)).expect("it");
             host.node().last_applied().0
         };
-        // It has its snapshot, and gets the rest again.
+        // Server 3 keeps its snapshot and receives the remaining entries again.
         assert!(
             applied(3) + 2 >= applied(1),
             "{trailing} behind, from {first}"
@@ -83,7 +83,7 @@ fn each_server_sees_its_own_clock() {
     let mut run = run_to("servers 3\nlatency 1ms\n", 1_000_000);
     let (leader, follower) = pair(&run);
     let before = term(&run);
-    // Twice as fast, still slower than three heartbeats.
+    // At twice the speed, the election timeout is still longer than the heartbeat interval.
     did(&mut run, &format!("clock {follower} rate 200%"));
     already(&mut run, &format!("clock {follower} rate 200%"));
     run.seek_time(Time(3_000_000));
@@ -93,7 +93,7 @@ fn each_server_sees_its_own_clock() {
     };
     assert!((1_900_000..2_100_000).contains(&shows(&run)));
     assert_eq!(term(&run), before, "nobody times out");
-    // Ten times as fast, its election timeout is over between two heartbeats.
+    // At ten times the speed, the election timeout expires between heartbeats.
     did(&mut run, &format!("clock {follower} rate 1000%"));
     run.seek_time(Time(3_500_000));
     assert!(term(&run) > before);
@@ -119,7 +119,8 @@ fn a_leader_whose_clock_stands_sends_no_heartbeats() {
     is_sound(&run);
 }
 
-/// A leader with a lease is cut off, somebody else writes, and it is asked.
+/// Applies the fault `clock`, isolates a leader that holds a lease, writes through its successor,
+/// and then reads from the old leader. Returns whether a property is violated.
 fn reads_after(clock: &str) -> bool {
     let scenario = format!(
         "servers 3\nlatency 1ms..3ms\noption check-quorum on\noption lease drift 10%\nuntil 4s\n\

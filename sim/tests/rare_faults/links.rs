@@ -1,4 +1,5 @@
-//! Links and messages.
+//! Tests for link and message faults: clogging, flapping, corruption, limited capacity and
+//! bandwidth, jitter and partial partitions.
 
 use raftworks_sim::{Address, EventKind, LossReason, MessageKind, Run, ServerId, Skipped, Time};
 
@@ -95,7 +96,7 @@ fn what_leaves_a_narrow_link_waits_for_what_left_before() {
     });
     let flights = on_link(&run, leader, follower);
     for flight in &flights {
-        // An empty message has forty bytes: forty milliseconds.
+        // An empty message is 40 bytes, which takes 40 ms at this bandwidth.
         assert!(flight.arrives_at.0 - flight.sent_at.0 >= 41_000);
     }
     let mut arrivals: Vec<u64> = flights.iter().map(|flight| flight.arrives_at.0).collect();

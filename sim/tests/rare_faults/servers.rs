@@ -1,17 +1,20 @@
-//! Servers and their disks.
+//! Tests for server and disk faults: unsynced and torn writes, slow servers, and stuck, full,
+//! failing or corrupt disks.
 
 use raftworks_sim::{Address, DiskState, EventKind, Index, Run, ServerId, Skipped, Time};
 
 use super::{act, already, did, is_sound, last, pair, run_to, term, until};
 
-/// A leader whose disk is slow, with three writes under way, one entry each.
+/// Returns a run whose leader has three single-entry writes pending on a slow disk, along with the
+/// leader and its last index before those writes.
 fn three_writes() -> (Run, ServerId, Index) {
     let mut run = run_to("servers 3\ndisk 1ms\nlatency 1ms\n", 1_000_000);
     let (leader, _) = pair(&run);
     did(&mut run, &format!("disk {leader} takes 300ms"));
     let before = last(&run, leader);
     for value in 1..=3 {
-        // Stale requests do not wait for each other, writes of one client do.
+        // A client waits for each write before sending the next, so every write is abandoned once
+        // the leader has appended it.
         did(&mut run, &format!("cut {leader} -> all"));
         did(&mut run, &format!("write x={value} to {leader}"));
         until(&mut run, "the entry", |run| {
@@ -56,7 +59,7 @@ fn a_crash_keeps_as_many_unsynced_writes_as_it_says() {
 fn of_a_torn_write_only_whole_records_are_there() {
     let (mut run, leader, before) = three_writes();
     did(&mut run, &format!("crash {leader} keeping 1 torn"));
-    // The second write had one entry, and that is incomplete.
+    // The torn second write held a single entry, which is discarded as incomplete.
     assert_eq!(last(&run, leader).0, before.0 + 1);
     did(&mut run, &format!("restart {leader}"));
     let now = run.world().now().0;
@@ -129,7 +132,8 @@ fn a_stuck_disk_writes_nothing_and_a_full_one_only_what_needs_no_room() {
         .index;
     run.seek_time(Time(now + 1_600_000));
     assert_eq!(last(&run, leader), refused, "clients are told to come back");
-    // A vote needs no room: the others can still elect somebody.
+    // Persisting a vote needs no extra space, so a server with a full disk can still take part in
+    // elections.
     let old = term(&run);
     did(&mut run, &format!("timeout {follower}"));
     run.seek_time(Time(now + 2_600_000));

@@ -1,4 +1,5 @@
-//! What looks at the whole past: state machines, elections and commits in pairs.
+//! Naive checks that compare against the whole history: applied entries, state machine contents,
+//! elections and commits.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -10,7 +11,8 @@ use crate::differential::plain::begins;
 use crate::differential::view::{Item, View};
 
 impl Naive {
-    /// I13, and I14's steps.
+    /// Checks I13 (State Machine Safety), and that entries and snapshots are applied in order (I14
+    /// and I20).
     pub(super) fn machines(&mut self, event: &Event, before: &[View]) {
         for effect in &event.effects {
             match *effect {
@@ -48,7 +50,7 @@ impl Naive {
         self.check(Property::StateMachineSafety, same);
     }
 
-    /// I1, I10 and I11: pairs of whatever there ever was.
+    /// Checks I1, I10 and I11 over all pairs of elections and committed entries.
     pub(super) fn history(&mut self) {
         let pairs = |e: &Election| (e.term, e.leader);
         let elections: BTreeSet<_> = self.elections.iter().map(pairs).collect();
