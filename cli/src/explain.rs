@@ -1,7 +1,7 @@
-//! `raftworks run --explain`: what the scenario says, what that meant for the cluster, and
-//! why nothing is committed for as long as that is so.
+//! `raftworks run --explain`: prints a timeline of the scenario's captions, changes in the
+//! cluster's status, and the cause of each prolonged outage.
 //!
-//! The sentences are those of the page (`raftworks_view::situation`).
+//! The text comes from [`situation`], so it matches what the playground shows.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -12,17 +12,18 @@ use raftworks_view::situation::{Situation, situation};
 use raftworks_view::words;
 use serde::Serialize;
 
-/// An election takes one timeout, or two when votes are split. What lasts longer than so
-/// many needs a reason.
+/// Number of maximum election timeouts after which an outage gets an explanation. A normal election
+/// takes one timeout, or two after a split vote.
 const TIMEOUTS: u64 = 2;
 
-/// One thing that is told.
+/// One entry in the timeline.
 #[derive(Serialize)]
 pub(crate) struct Told {
     time_us: u64,
     kind: Kind,
     text: String,
-    /// What it means, where nothing is committed for long, or a request hangs.
+    /// Explanation of a prolonged outage or a stalled request. For the step that caused a
+    /// violation, the rule that it broke.
     why: Option<String>,
     help: Vec<Help>,
 }
@@ -30,33 +31,33 @@ pub(crate) struct Told {
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 enum Kind {
-    /// The scenario says it.
+    /// A caption from the scenario.
     Text,
-    /// So it is from then on.
+    /// The cluster's status from this time on.
     Situation,
     /// A step that led to a violation.
     Cause,
 }
 
-/// What would help.
+/// A suggested action to restore service.
 #[derive(Serialize)]
 struct Help {
     text: String,
-    /// In the scenario language.
+    /// The action, in the scenario language.
     action: String,
 }
 
-/// Follows a run, and tells it.
+/// Observes a run and builds its timeline.
 #[derive(Default)]
 pub(crate) struct Narrator {
     captions: u32,
-    /// With how many situations there were before each.
+    /// Captions, each with the number of situations that preceded it and its time.
     texts: Vec<(usize, Time, String)>,
     situations: Vec<(Time, Situation)>,
 }
 
 impl Narrator {
-    /// Looks at the run, before its first event and after each.
+    /// Records the current state. Call this before the first event and after every event.
     pub(crate) fn observe(&mut self, run: &Run) {
         let (world, now) = (run.world(), situation(run));
         if let Some(caption) = world.caption().filter(|it| it.number > self.captions) {
@@ -66,7 +67,7 @@ impl Narrator {
             self.texts.push((before, world.now(), text));
         }
         match self.situations.last_mut() {
-            // The same still, or gone before anybody could see it.
+            // Overwrite the last situation if its headline is unchanged or it lasted no time.
             Some((since, latest)) if latest.headline == now.headline || *since == world.now() => {
                 *latest = now;
             }
@@ -74,7 +75,7 @@ impl Narrator {
         }
     }
 
-    /// All of it, in order.
+    /// Returns the timeline up to `end`, in chronological order.
     pub(crate) fn tell(self, run: &Run, end: Time) -> Vec<Told> {
         let most_us = TIMEOUTS * run.world().settings().election_timeout.max_us;
         let next = self.situations.iter().skip(1).map(|(time, _)| *time);
@@ -98,7 +99,7 @@ impl Narrator {
     }
 }
 
-/// The steps that led to a violation, as the page tells them.
+/// Returns the steps that led to a violation, as the playground describes them.
 fn causes(run: &Run) -> Vec<Told> {
     if run.world().violations().is_empty() {
         return Vec::new();
@@ -146,7 +147,7 @@ impl Told {
     }
 }
 
-/// The same for people.
+/// Formats the timeline as text.
 pub(crate) fn text(story: &[Told]) -> String {
     let mut out = String::new();
     for told in story {

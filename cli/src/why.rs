@@ -1,5 +1,5 @@
-//! Why an expectation did not come out, when that is because nobody leads or an answer is
-//! missing: what the page answers to "why?", in English.
+//! Explains a failed expectation when the cause is a missing leader or an unanswered request. The
+//! text is the same as the playground's explanation.
 
 use std::sync::Arc;
 
@@ -9,8 +9,8 @@ use raftworks_view::why::answer;
 
 use crate::run::Outcome;
 
-/// The reasons of the first that has any, one sentence each; none when it is not for these
-/// reasons.
+/// Returns the causes of the first failed expectation that can be explained, one sentence each. The
+/// list is empty if there is no such expectation.
 pub(crate) fn why(outcome: &Outcome) -> Vec<String> {
     let mut failed = outcome.verdicts.iter().filter(|verdict| !verdict.holds);
     let reasons = failed.find_map(|failed| {
@@ -22,7 +22,7 @@ pub(crate) fn why(outcome: &Outcome) -> Vec<String> {
     reasons.unwrap_or_default()
 }
 
-/// The same run up to this time, with the outline that answers rest on.
+/// Replays the run up to `until` with the event index that explanations require.
 fn again(run: &Run, until: Time) -> Run {
     let (scenario, actions) = (Arc::clone(run.scenario()), run.actions().to_vec());
     let mut run = Run::replay(scenario, run.seed(), actions).with_outline();
@@ -30,7 +30,8 @@ fn again(run: &Run, until: Time) -> Run {
     run
 }
 
-/// Nobody leads, or a client waits: the reader's, or else the one that asked first.
+/// Chooses what to explain: the missing leader, else the user's pending request, else the oldest
+/// pending request.
 fn question(world: &World) -> Option<Question> {
     if world.leader().is_none() {
         return Some(Question::Silence);

@@ -1,4 +1,4 @@
-//! The tests of this folder, as one program: what they share is compiled once.
+//! All CLI integration tests, built as one binary so that shared code is compiled once.
 
 mod check;
 mod common;

@@ -1,4 +1,4 @@
-//! `raftworks check`, `fmt`, `completions` and `man` as a user meets them.
+//! Tests `raftworks check`, `fmt`, `completions` and `man`.
 
 use crate::common::{
     file, json, place, raftworks, raftworks_with, scenario, scenarios, stderr, stdout,
@@ -40,7 +40,7 @@ fn all_errors_are_reported_with_their_places() {
     assert_eq!(stdout(&output), "FAILED: 3 errors in 1 file\n");
 }
 
-/// What does not fit together across lines is reported like the rest.
+/// Errors that involve several lines are reported like syntax errors.
 #[test]
 fn lines_that_do_not_fit_together_are_all_reported() {
     let wrong = file(
@@ -67,7 +67,6 @@ fn one_bad_file_does_not_hide_the_others() {
     assert!(stderr(&output).contains("cannot read no-such-file.raft"));
 }
 
-/// The words that a shell offers are the words that there are.
 #[test]
 fn shells_and_manuals_know_every_command() {
     let help = stdout(&raftworks(&["--help"]));

@@ -1,12 +1,11 @@
-//! `raftworks fuzz`, `merge` and `shrink` as a user, and a machine among many,
-//! meet them.
+//! Tests `raftworks fuzz`, `merge` and `shrink`.
 
 use std::fs;
 
 use crate::common::{file, json, json_lines, place, raftworks, scenario, stderr, stdout};
 use serde_json::Value;
 
-/// Many seeds of a swarm whose servers vote twice: some of them go wrong.
+/// Arguments that let servers vote twice per term, so that some seeds fail.
 const BROKEN: [&str; 4] = ["--seeds", "0..40", "--disable-rule", "one-vote"];
 
 fn fuzz(more: &[&str]) -> Value {
@@ -92,7 +91,7 @@ fn messages_are_protected_in_every_cluster() {
     assert_ne!(outcome["digest"], fuzz(&signed[..2])["digest"]);
 }
 
-/// Ranges are spread over machines and added up: it is the same as on one.
+/// Merging the ranges from several machines gives the same result as one run over all seeds.
 #[test]
 fn ranges_that_several_machines_explored_are_added_up() {
     let parts = ["0..13", "13..30", "30..40"];
@@ -136,7 +135,7 @@ fn ranges_that_several_machines_explored_are_added_up() {
     assert_eq!(read(&twice)["repeated"], 3, "the lines of the first file");
     assert_eq!(read(&twice)["digest"], whole["digest"]);
 
-    // Parts that overlap, or that are of another kind, cannot be added up.
+    // Overlapping ranges and results from a different source cannot be merged.
     let overlap = place("overlap.jsonl");
     fuzz(&[
         "--seeds",
@@ -194,7 +193,7 @@ fn what_must_be_there_and_is_not_makes_the_exit_code_1() {
     );
 }
 
-/// A file that was cut off in the middle of a line, and lacks some, is made whole.
+/// `--resume` completes a file that has missing chunks and a truncated last line.
 #[test]
 fn an_exploration_goes_on_where_it_was_interrupted() {
     let path = place("resumed.jsonl");
@@ -225,7 +224,7 @@ fn an_exploration_goes_on_where_it_was_interrupted() {
     starts.sort_unstable();
     assert_eq!(starts, [0, 5, 10, 15, 20, 25]);
 
-    // Nothing is left to do, and a file of something else is not touched.
+    // Resuming a complete file does nothing, and a file from another source is left unchanged.
     assert_eq!(fuzz(&[&arguments[..], &["--resume"]].concat()), whole);
     let other = [
         &["fuzz"],
@@ -243,7 +242,7 @@ fn an_exploration_goes_on_where_it_was_interrupted() {
     assert_eq!(json_lines(&path).len(), 6);
 }
 
-/// Ctrl-C ends it with what there is, which is whole.
+/// After Ctrl-C, the summary and the result file cover exactly the finished seeds.
 #[cfg(unix)]
 #[test]
 fn an_interrupt_ends_it_cleanly() {
@@ -264,7 +263,7 @@ fn an_interrupt_ends_it_cleanly() {
         .stdout(Stdio::piped())
         .spawn()
         .expect("the command runs");
-    // Not before something is written: no clock decides.
+    // Wait for output rather than for a fixed time, so that the test is not timing-dependent.
     while fs::read_to_string(&path).map_or(0, |text| text.lines().count()) < 3 {
         std::thread::yield_now();
     }
@@ -293,7 +292,6 @@ fn an_interrupt_ends_it_cleanly() {
     assert_eq!(raftworks(&["merge", &path]).status.code(), Some(0));
 }
 
-/// The seeds of a scenario of one's own, and what it expects.
 #[test]
 fn a_scenario_is_explored_with_its_expectations() {
     let good = raftworks(&["fuzz", &scenario("leader-crash"), "--seeds", "0..20"]);
@@ -312,7 +310,7 @@ fn a_scenario_is_explored_with_its_expectations() {
     );
 }
 
-/// What was found becomes small, and what comes out is a scenario that shows it.
+/// Each shrunk scenario reproduces its violation.
 #[test]
 fn failures_become_small_scenarios_that_show_them() {
     let folder = place("small");

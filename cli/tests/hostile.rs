@@ -42,7 +42,7 @@ fn quoted(text: &str) -> String {
     format!("\"{}\"", text.replace('\n', "\\n").replace('\r', "\\r"))
 }
 
-/// Whether a terminal would act on the character instead of showing it.
+/// Returns whether a terminal would interpret the character instead of displaying it.
 fn controls_terminal(c: char) -> bool {
     let is_bidi = matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     is_bidi || c.is_control() && c != '\n' && c != '\t'

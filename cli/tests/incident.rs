@@ -1,4 +1,4 @@
-//! An incident is searched for, and explained.
+//! Tests fuzzing and `--explain` on scenarios that reproduce reported incidents.
 
 use crate::common::{raftworks, stdout};
 

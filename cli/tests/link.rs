@@ -1,8 +1,9 @@
-//! Share links on the command line.
+//! Tests `raftworks link` and `--link`.
 
 use crate::common::{raftworks, scenario, stderr, stdout};
 
-/// What a reader of the page did there: server 2 crashed at 600 ms.
+/// Returns a link from an older version, in which the user crashed server 2 at 400 ms. The playhead
+/// is at 600 ms.
 fn shared(digest: &str) -> String {
     format!(
         "https://example.org/raft/#v=2&scenario=leader-crash&seed=11&at=120&time=600000\

@@ -1,4 +1,4 @@
-//! `raftworks run` as a user meets it: exit codes, JSON, errors with their place.
+//! Tests the exit codes, JSON output and error messages of `raftworks run`.
 
 use std::collections::BTreeSet;
 use std::process::Command;
@@ -64,7 +64,7 @@ fn what_the_scenario_asked_for_in_vain_is_told() {
     assert_eq!(outcome["waiting"], serde_json::json!([6, 10]));
     assert_eq!(outcome["skipped"][0]["lines"], serde_json::json!([5]));
     assert_eq!(outcome["skipped"][1]["time_us"], 2_500_000);
-    // Nothing of that where all went well.
+    // A run without skipped steps prints neither message.
     let output = raftworks(&["run", &scenario("clean-election")]);
     let text = stdout(&output);
     assert!(
@@ -97,7 +97,7 @@ fn an_expectation_that_does_not_come_out_exits_with_1() {
     assert!(text.contains(": server 1: term "), "{text}");
 }
 
-/// Two logs agree on an entry and not on the one before it.
+/// Two logs share an entry but differ in the preceding one, which violates Log Matching.
 #[test]
 fn a_violation_that_is_expected_exits_with_0() {
     let unsound = "servers 3\nuntil 100ms\nlog 1: 1 3\nlog 2: 2 3\nlog 3: term 3\n";
@@ -110,7 +110,7 @@ fn a_violation_that_is_expected_exits_with_0() {
     let output = raftworks(&["run", &path]);
     assert_eq!(output.status.code(), Some(1));
     assert!(stdout(&output).contains("\nviolation after event"));
-    // What is expected and does not happen is a fault, too.
+    // The run also fails if an expected violation does not occur.
     let path = file(
         "sound.raft",
         b"servers 3\nuntil 1s\nexpect violates log-matching by 1s\n",
@@ -163,13 +163,13 @@ fn events_are_written_one_a_line() {
     assert_eq!(crash.expect("the crash")["author"], "scenario");
 }
 
-/// Every name that is printed is in the document.
+/// Collects every JSON key and enum value that must be documented.
 fn names(value: &serde_json::Value, into: &mut BTreeSet<String>) {
     match value {
         serde_json::Value::Object(fields) => {
             for (name, value) in fields {
                 into.insert(name.clone());
-                // The keys of a state machine are its own.
+                // The keys of the state machine are user data.
                 if name != "state" {
                     names(value, into);
                 }
@@ -251,7 +251,7 @@ fn a_scenario_is_never_overwritten_and_a_file_without_end_is_refused() {
     }
 }
 
-/// A terminal shows the error as it is meant, however long and odd the line is.
+/// The source line is truncated, control characters are replaced, and the marker stays aligned.
 #[test]
 fn an_error_shows_only_the_plain_part_of_a_line() {
     let long = format!("title \"{}\" \u{1b}[31m", "\u{fc}".repeat(400));
@@ -265,7 +265,6 @@ fn an_error_shows_only_the_plain_part_of_a_line() {
     assert_eq!(lines[3].chars().nth(marker), Some('\u{fffd}'), "{message}");
 }
 
-/// Whoever stops reading early gets no panic.
 #[cfg(unix)]
 #[test]
 fn a_closed_pipe_is_no_panic() {
@@ -318,7 +317,7 @@ fn a_run_is_told_with_what_would_help() {
     );
 }
 
-/// What could not be written was not done: nobody may take an empty file for the result.
+/// A failed write must not exit with 0, or a script could mistake an empty file for the result.
 #[cfg(target_os = "linux")]
 #[test]
 fn output_that_cannot_be_written_is_an_error() {
@@ -369,7 +368,7 @@ fn a_file_without_a_scenario_is_no_success() {
     }
 }
 
-/// What `settle` heals must recover, in a run as in a swarm.
+/// The quorum that `settle` heals must recover, under both `run` and `fuzz`.
 #[test]
 fn a_core_that_does_not_recover_is_no_success() {
     let text = "servers 3\nrule timer-after-append off\nuntil 30s\nat 1s settle\n";
@@ -385,7 +384,6 @@ fn a_core_that_does_not_recover_is_no_success() {
     assert_eq!(output.status.code(), Some(1));
 }
 
-/// Where an expectation fails since nobody leads, that is explained.
 #[test]
 fn why_nobody_leads_is_said() {
     let text = "servers 3\nuntil 3s\nat 1s crash 2\nat 1s crash 3\nat 2s write x=1\n\

@@ -1,4 +1,4 @@
-//! `raftworks trace` and `raftworks check-trace` as a user and another program meet them.
+//! Tests `raftworks trace` and `raftworks check-trace`.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -9,7 +9,7 @@ use crate::common::{
 use raftworks_sim::trace::CLAIMS;
 use serde_json::Value;
 
-/// A trace of a scenario of the project, in a file of its own.
+/// Writes the trace of a built-in scenario to a new file and returns its path.
 fn trace(name: &str, format: &str) -> String {
     static COUNT: AtomicU32 = AtomicU32::new(0);
     let number = COUNT.fetch_add(1, Ordering::Relaxed);
@@ -32,7 +32,8 @@ fn every_scenario_is_traced_and_replays_to_the_same_events() {
     for name in scenarios() {
         let path = trace(&name, "raftworks");
         let outcome = json(&["check-trace", &path, "--json"]);
-        // Where a quorum is gone for ever, committed entries are lost, and a trace shows it.
+        // This scenario permanently loses its quorum, and with it committed entries, which the
+        // checker must detect.
         let keeps_all = name != "quorum-gone";
         assert_eq!(outcome["ok"], keeps_all, "{name}: {outcome:#}");
         assert_eq!(outcome["format"], "raftworks");
@@ -48,7 +49,6 @@ fn every_scenario_is_traced_and_replays_to_the_same_events() {
     }
 }
 
-/// What is observed from a whole run is enough to judge every claim.
 #[test]
 fn a_run_of_ours_says_enough_for_every_claim() {
     let outcome = json(&["check-trace", &trace("leader-crash", "raftworks"), "--json"]);
@@ -97,7 +97,6 @@ fn replay_compares_the_names_of_notes_but_not_their_wording() {
     }
 }
 
-/// The line and the name that were changed are those that are reported.
 #[test]
 fn the_first_line_that_differs_is_reported() {
     let lines = json_lines(&trace("clean-election", "raftworks"));
@@ -203,8 +202,8 @@ fn what_cannot_be_read_is_refused_with_its_line() {
     }
 }
 
-/// Files of version 1 stay readable for ever: they are judged even when this
-/// program would not repeat the run.
+/// Version 1 traces must always remain checkable, even if the current simulator no longer replays
+/// them identically.
 #[test]
 fn traces_of_version_1_stay_readable() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden/trace-v1.jsonl");
@@ -231,7 +230,8 @@ fn traces_of_version_1_stay_readable() {
     );
 }
 
-/// The example of this number in the document, and what stands after it.
+/// Returns the `number`th JSON example in the trace documentation, counting from 1, and the text
+/// after it.
 fn example(number: usize) -> (&'static str, &'static str) {
     let document = include_str!("../../docs/trace.md");
     let rest = document.split("```json\n").nth(number);
@@ -239,7 +239,6 @@ fn example(number: usize) -> (&'static str, &'static str) {
         .expect("an example")
 }
 
-/// The verdict that the document shows is what comes out.
 #[test]
 fn the_example_with_a_bug_is_judged_as_the_document_says() {
     let (example, after) = example(2);
@@ -265,7 +264,7 @@ fn the_example_of_the_document_is_read_and_judged() {
     assert_eq!(verdicts(&outcome)["Election Safety"], "passed");
     assert_eq!(verdicts(&outcome)["Commits Agree"], "not-checked");
 
-    // The same with a second leader of the term.
+    // Adding a second leader for the same term violates Election Safety.
     let second = "{\"server\": \"b\", \"role\": \"leader\"}\n";
     let path = file(
         "example-wrong.jsonl",
@@ -293,7 +292,7 @@ fn a_trace_of_which_nothing_is_judged_is_no_success() {
     );
 }
 
-/// Every name that is written is in the document, and every claim.
+/// Every JSON key and every checked property appears in the trace documentation.
 #[test]
 fn every_name_is_documented() {
     let document = include_str!("../../docs/trace.md");

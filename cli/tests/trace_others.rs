@@ -1,4 +1,4 @@
-//! Traces in the words of other tools: etcd/raft's TLA+ trace and `ShiViz`.
+//! Tests the third-party trace formats: etcd/raft's TLA+ trace and `ShiViz` logs.
 
 use std::collections::BTreeMap;
 
@@ -40,13 +40,14 @@ fn etcd(name: &str) -> Vec<Value> {
     json_lines(&path)
 }
 
-/// A message as sender and receiver must both have it.
+/// Returns the event's message in a form that is equal for the sender and the receiver.
 fn message_of(event: &Value) -> String {
     event["msg"].to_string()
 }
 
-/// What must be so in every trace: names, order, and states that follow from
-/// the events before.
+/// Asserts the invariants of an etcd trace: known event names, monotonic time, terms and commit
+/// indexes, valid role transitions, and no receive without a send. Counts each event name in
+/// `seen`.
 fn check(name: &str, lines: &[Value], seen: &mut BTreeMap<String, u64>) {
     let mut state: BTreeMap<String, Value> = BTreeMap::new();
     let mut sent: BTreeMap<String, u64> = BTreeMap::new();
@@ -117,8 +118,7 @@ fn check(name: &str, lines: &[Value], seen: &mut BTreeMap<String, u64>) {
     }
 }
 
-/// Read back, a run that keeps every rule violates no claim, whatever happens to its servers
-/// and members.
+/// Asserts that the exported trace passes `check-trace`, unless the scenario disables a rule.
 fn judge(name: &str) {
     let text = std::fs::read_to_string(scenario(name)).expect("a scenario");
     if !text.contains("rule ") {
@@ -131,7 +131,7 @@ fn judge(name: &str) {
 fn every_scenario_is_told_in_order_in_etcd_rafts_words() {
     let mut seen = BTreeMap::new();
     for name in scenarios() {
-        // A disk that was wiped, or set back, makes terms go back, too.
+        // Wiping a disk makes the server's term decrease.
         if name != "wiped-disk" {
             check(&name, &etcd(&name), &mut seen);
             judge(&name);
@@ -145,7 +145,7 @@ fn every_scenario_is_told_in_order_in_etcd_rafts_words() {
     }
 }
 
-/// Read back, such a trace says enough for half of the claims, and they hold.
+/// The etcd format has enough data to check only some properties, and those pass.
 #[test]
 fn a_trace_in_etcd_rafts_words_can_be_judged() {
     etcd("leader-crash");
@@ -173,7 +173,8 @@ fn a_trace_in_etcd_rafts_words_can_be_judged() {
     );
 }
 
-/// As etcd/raft's own logger writes it, with other lines between, and a bug.
+/// Uses the format of etcd/raft's own logger, with unrelated lines in between. The second half adds
+/// violations.
 #[test]
 fn a_log_of_etcd_raft_is_read_as_it_is() {
     let line = |nid: &str, name: &str, role: &str, state: (u64, &str, u64), log: u64| {
@@ -214,8 +215,8 @@ fn a_log_of_etcd_raft_is_read_as_it_is() {
     }
 }
 
-/// Records as `ShiViz` wants them: each host counts its own events from 1, knows
-/// nothing of others that they did not do, and knows what its messages knew.
+/// Each host counts its events from 1, no clock refers to a future event, and messages propagate
+/// clocks.
 #[test]
 fn a_log_for_shiviz_has_clocks_that_make_sense() {
     for name in ["welcome", "partial-connectivity"] {

@@ -1,5 +1,7 @@
-//! Every line of a trace is what `docs/trace.schema.json` says. The checker below
-//! knows as much of JSON Schema as that file uses, and refuses to know less.
+//! Validates traces against `docs/trace.schema.json`.
+//!
+//! The validator implements only the JSON Schema keywords that this schema uses, and panics on any
+//! other.
 
 use crate::common::{json_lines, place, raftworks, scenario};
 use serde_json::{Value, json};
@@ -8,7 +10,8 @@ fn schema() -> Value {
     serde_json::from_str(include_str!("../../docs/trace.schema.json")).expect("JSON")
 }
 
-/// Whether a value is what a schema says, and if not, why.
+/// Validates `value` against `schema`, resolving references in `root`. Returns the first mismatch
+/// as an error.
 fn check(root: &Value, schema: &Value, value: &Value) -> Result<(), String> {
     for (word, rule) in schema.as_object().expect("a schema") {
         let holds = match word.as_str() {
@@ -118,7 +121,7 @@ fn every_line_is_what_the_schema_says() {
     }
 }
 
-/// A test that cannot fail is a defect.
+/// Ensures that the validator can fail.
 #[test]
 fn what_is_not_a_line_does_not_fit() {
     let schema = schema();

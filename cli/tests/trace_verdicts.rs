@@ -1,4 +1,5 @@
-//! Traces of other implementations: whether a majority stood behind what their leaders did.
+//! Tests `check-trace` on traces from other implementations, mainly whether elections and commits
+//! were backed by a majority.
 
 use crate::common::{file, json, raftworks, stdout};
 use serde_json::{Value, json};
@@ -7,7 +8,7 @@ fn trace(name: &str) -> String {
     format!("{}/tests/traces/{name}", env!("CARGO_MANIFEST_DIR"))
 }
 
-/// What is violated, as it is told.
+/// Runs `check-trace` and returns each violated property with its first detail line.
 fn violations(path: &str) -> Vec<String> {
     let output = raftworks(&["check-trace", path]);
     let text = stdout(&output);
@@ -50,7 +51,8 @@ fn who_leads_or_commits_alone_is_found() {
     );
 }
 
-/// The same trace, with the lines of `b` at its end: its times say that all is well.
+/// The lines of server `b` come last in the file, but their timestamps show that the commit was
+/// valid.
 #[test]
 fn observations_that_arrive_late_count_where_they_belong() {
     let text = std::fs::read_to_string(trace("commit-alone.jsonl")).expect("a trace");
@@ -62,8 +64,8 @@ fn observations_that_arrive_late_count_where_they_belong() {
     assert_eq!(violations(&late), [""; 0]);
 }
 
-/// As etcd/raft's own logger tells it: a cluster begins with entries that nobody elected a
-/// leader for, votes are told when they are on the disk, and a commit with the next event.
+/// Mimics etcd/raft's logger: the bootstrap entries have no elected leader, a vote is logged only
+/// once persisted, and a commit appears with the next event.
 #[test]
 fn a_healthy_run_of_etcd_raft_raises_no_alarm() {
     let mut lines = Vec::new();
@@ -113,7 +115,7 @@ fn a_healthy_run_of_etcd_raft_raises_no_alarm() {
             "{claim}"
         );
     }
-    // Without the acknowledgement, the same commit is none.
+    // Without the acknowledgement, the commit lacks a majority.
     let acknowledged = lines.len() - 2;
     lines.remove(acknowledged);
     let alone = file("alone.ndjson", text(&lines).as_bytes());

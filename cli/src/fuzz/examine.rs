@@ -17,7 +17,7 @@ use crate::shrink::parse_property;
 /// The `property` of a failure that is an unmet expectation.
 pub(super) const EXPECTATION: &str = "Expectation";
 
-/// The options that determine what each seed runs.
+/// The options that determine the scenario for each seed.
 #[derive(Args)]
 pub(crate) struct WhatArguments {
     /// Kind of random scenario to generate

@@ -129,7 +129,7 @@ fn add_up(sum: &mut BTreeMap<String, u64>, more: &BTreeMap<String, u64>) {
     }
 }
 
-/// The sum of several records.
+/// Totals over several records.
 #[derive(Default)]
 pub(crate) struct Sum {
     of: Option<(String, String)>,

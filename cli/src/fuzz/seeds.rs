@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// A range of seeds.
+/// A half-open range of seeds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Seeds {
     pub(crate) from: u64,
@@ -15,7 +15,7 @@ impl fmt::Display for Seeds {
     }
 }
 
-/// Reads `0..1000`.
+/// Parses a range such as `0..1000`.
 pub(crate) fn parse_seeds(text: &str) -> Result<Seeds, String> {
     let ends = text.split_once("..");
     let ends = ends.and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));

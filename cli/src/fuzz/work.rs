@@ -1,5 +1,5 @@
-//! Threads that take chunks of seeds until none is left, or until they are told to
-//! stop: then each hands in what it has.
+//! Worker threads that run chunks of seeds from a shared queue. When the stop flag is set, each
+//! worker reports the part of its chunk that it has finished.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Sender, channel};
@@ -13,18 +13,18 @@ use super::examine::Source;
 use super::record::Record;
 use super::seeds::Seeds;
 
-/// How many seeds are reported at a time.
+/// Number of seeds per progress update.
 const SEEDS_PER_REPORT: u64 = 10;
 
-/// What a thread has to say.
+/// A message from a worker to the main thread.
 pub(super) enum News {
-    /// So many more seeds are done.
+    /// Number of seeds finished since the worker's last update.
     Progress(u64),
-    /// A chunk is done, or what was done of it before the end.
+    /// The results for a chunk, which are partial if the worker was stopped.
     Done(Record),
 }
 
-/// What is to be done.
+/// State shared by the worker threads.
 pub(super) struct Work<'a, Chunks> {
     source: &'a Source,
     chunks: Mutex<Chunks>,
@@ -44,8 +44,8 @@ impl<'a, Chunks: Iterator<Item = Seeds> + Send> Work<'a, Chunks> {
         }
     }
 
-    /// Does it on so many threads; `hear` is called on this one. When that
-    /// fails, everybody stops.
+    /// Runs all chunks on `threads` threads, calling `on_message` on the current thread for each
+    /// message. If the callback fails, stops the workers and returns its error.
     pub(super) fn run(
         &self,
         threads: usize,
@@ -98,7 +98,7 @@ impl<'a, Chunks: Iterator<Item = Seeds> + Send> Work<'a, Chunks> {
             record.add(examined);
             unreported += 1;
             if unreported == SEEDS_PER_REPORT || seed + 1 == chunk.to {
-                // Nobody listens any more when this fails, and then all is over.
+                // Sending fails only if the receiver is gone, in which case the run is over.
                 let _ = sender.send(News::Progress(unreported));
                 unreported = 0;
             }

@@ -64,7 +64,7 @@ pub(super) fn blocks<'a>(chapter: &'a Chapter<'a>) -> Vec<Block<'a>> {
 }
 
 impl Block<'_> {
-    /// Whether the block is a player rather than only a listing.
+    /// Returns whether the block is a player rather than only a listing.
     pub(super) fn plays(&self) -> bool {
         self.info.split(' ').next() == Some("play")
     }

@@ -85,7 +85,7 @@ fn player(scenario: &Arc<Scenario>, text: &str, options: &Options<'_>) -> Result
     Ok(format!("{html}>{poster}</raft-playground>"))
 }
 
-/// Rejects values that would otherwise fail only in the reader's browser.
+/// Rejects values that would otherwise fail only in the user's browser.
 fn check_player_options(options: &Options<'_>) -> Result<(), String> {
     for name in ["speed", "theme", "controls"] {
         if let Some(value) = value(options, name) {

@@ -1,9 +1,9 @@
-//! What the tests of the command line share.
+//! Helpers for the CLI tests.
 
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 
-/// Runs the command.
+/// Runs the `raftworks` binary and captures its output.
 pub(crate) fn raftworks(arguments: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_raftworks"))
         .args(arguments)
@@ -11,7 +11,7 @@ pub(crate) fn raftworks(arguments: &[&str]) -> Output {
         .expect("the command runs")
 }
 
-/// Runs the command with this on its standard input.
+/// Runs the `raftworks` binary with the given standard input.
 pub(crate) fn raftworks_with(arguments: &[&str], stdin: &str) -> Output {
     use std::io::Write as _;
     let mut child = Command::new(env!("CARGO_BIN_EXE_raftworks"))
@@ -27,12 +27,12 @@ pub(crate) fn raftworks_with(arguments: &[&str], stdin: &str) -> Output {
     child.wait_with_output().expect("it ends")
 }
 
-/// The file of a scenario that comes with the project.
+/// Returns the path of a built-in scenario.
 pub(crate) fn scenario(name: &str) -> String {
     format!("{}/../scenarios/{name}.raft", env!("CARGO_MANIFEST_DIR"))
 }
 
-/// The names of all scenarios that come with the project.
+/// Returns the sorted names of the top-level built-in scenarios.
 pub(crate) fn scenarios() -> Vec<String> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios");
     let files = std::fs::read_dir(folder).expect("the scenarios");
@@ -50,7 +50,7 @@ pub(crate) fn scenarios() -> Vec<String> {
     names
 }
 
-/// A place for one test's file, in a folder of its own: tests run side by side.
+/// Returns a path in the current test's own temporary directory, so tests can run in parallel.
 pub(crate) fn place(name: &str) -> String {
     let test = std::thread::current();
     let test = test.name().unwrap_or_default().replace("::", "-");
@@ -59,31 +59,31 @@ pub(crate) fn place(name: &str) -> String {
     folder.join(name).to_string_lossy().into_owned()
 }
 
-/// A file for one test.
+/// Writes a temporary file for the current test and returns its path.
 pub(crate) fn file(name: &str, text: &[u8]) -> String {
     let path = place(name);
     std::fs::write(&path, text).expect("a file");
     path
 }
 
-/// What the command printed.
+/// Returns standard output as a string.
 pub(crate) fn stdout(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).expect("text")
 }
 
-/// What the command complained of.
+/// Returns standard error as a string.
 pub(crate) fn stderr(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).expect("text")
 }
 
-/// What the command printed, as JSON.
+/// Runs the `raftworks` binary and parses its standard output as JSON.
 pub(crate) fn json(arguments: &[&str]) -> serde_json::Value {
     let output = raftworks(arguments);
     serde_json::from_slice(&output.stdout)
         .unwrap_or_else(|error| panic!("{error}: {}", stderr(&output)))
 }
 
-/// A file of JSON lines.
+/// Reads a JSON Lines file.
 pub(crate) fn json_lines(path: &str) -> Vec<serde_json::Value> {
     let text = std::fs::read_to_string(path).expect("the file");
     text.lines()

@@ -1,4 +1,5 @@
-//! One browser window: what a test does with it, in the words of a user.
+//! High-level browser automation for tests: navigation, scripts, pointer and keyboard input, and
+//! assertions.
 
 use std::fmt::Debug;
 use std::time::{Duration, Instant};
@@ -10,11 +11,11 @@ use crate::failure::Failure;
 pub(crate) use crate::failure::Step;
 use crate::session::Session;
 
-/// How long something may take that happens by itself. No test sleeps; each
-/// waits until what it waits for is there.
+/// Timeout for [`Browser::wait`]. Tests poll for a condition instead of sleeping.
 const PATIENCE: Duration = Duration::from_secs(40);
 
-/// Looks whether `test` is so, for half a second. Before the page is there, nothing is.
+/// Script that polls `test()` for up to 500 ms. Exceptions are ignored until then, because the page
+/// may still be loading.
 const LOOKING: &str = "
 const start = performance.now();
 return (async () => {
@@ -26,23 +27,23 @@ return (async () => {
   }
 })();";
 
-/// A window of a given size and taste.
+/// Viewport size, input type and user preferences of an emulated device.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Look {
-    /// In CSS pixels.
+    /// Viewport width in CSS pixels.
     pub(crate) width: u32,
-    /// In CSS pixels.
+    /// Viewport height in CSS pixels.
     pub(crate) height: u32,
-    /// Whether the system asks for dark pages.
+    /// Whether the user prefers a dark color scheme.
     pub(crate) dark: bool,
-    /// Whether the system asks for less motion.
+    /// Whether the user prefers reduced motion.
     pub(crate) calm: bool,
-    /// Whether it is touched and not pointed at.
+    /// Whether the device has a touchscreen instead of a mouse.
     pub(crate) touch: bool,
 }
 
 impl Look {
-    /// A laptop in daylight.
+    /// A laptop with the light theme.
     pub(crate) const DESKTOP: Look = Look {
         width: 1280,
         height: 800,
@@ -51,14 +52,14 @@ impl Look {
         touch: false,
     };
 
-    /// A tablet, upright.
+    /// A tablet in portrait orientation.
     pub(crate) const TABLET: Look = Look {
         width: 768,
         height: 1024,
         ..Look::DESKTOP
     };
 
-    /// A phone in a hand.
+    /// A phone with a touchscreen.
     pub(crate) const PHONE: Look = Look {
         width: 390,
         height: 844,
@@ -68,25 +69,23 @@ impl Look {
     };
 }
 
-/// A browser's window; it closes when dropped.
+/// A browser window, which closes on drop.
 pub(crate) struct Browser<'a> {
     session: Session<'a>,
 }
 
 impl<'a> Browser<'a> {
-    /// Opens a window.
+    /// Opens a window that emulates the given device.
     pub(crate) fn open(driver: &'a Driver, look: Look) -> Step<Browser<'a>> {
         let session = Session::open(driver, look)?;
         Ok(Browser { session })
     }
 
-    /// Makes the window as good as new for another test. What the page kept for
-    /// visits without a connection stays.
+    /// Resets the window for another test. The service worker's offline cache is kept.
     pub(crate) fn clear(&self) -> Step {
         self.session.clear()
     }
 
-    /// Which browser it is.
     pub(crate) fn kind(&self) -> Kind {
         self.session.kind()
     }
@@ -95,29 +94,32 @@ impl<'a> Browser<'a> {
         self.session.post(path, body)
     }
 
-    /// Goes to an address.
+    /// Navigates to a URL.
     pub(crate) fn go(&self, url: &str) -> Step {
         self.post("/url", &json!({ "url": url })).map(drop)
     }
 
-    /// Runs a script, whose `return` comes back. Promises are waited for.
+    /// Runs a script and returns its result, awaiting it if it is a promise.
     pub(crate) fn run(&self, script: &str) -> Step<Value> {
         self.run_with(script, &json!([]))
     }
 
-    /// Runs a script with these arguments.
+    /// Like [`Browser::run`], and passes a JSON array to the script as `arguments`.
     pub(crate) fn run_with(&self, script: &str, arguments: &Value) -> Step<Value> {
         let body = json!({ "script": script, "args": arguments });
         self.post("/execute/sync", &body)
     }
 
-    /// What the page's own interface says of the cluster.
+    /// Returns the cluster state from the playground's JavaScript API.
     pub(crate) fn state(&self) -> Step<Value> {
         self.run("return raftworks.state()")
     }
 
-    /// Waits until a script returns something true. The page itself looks again and again:
-    /// asking the driver each time would keep the machine busy with questions.
+    /// Waits until a script returns something other than `null`, `undefined` or `false`, and
+    /// returns that value.
+    ///
+    /// Polling happens inside the page, because a WebDriver request per poll would use too much
+    /// CPU.
     pub(crate) fn wait(&self, what: &str, script: &str) -> Step<Value> {
         let start = Instant::now();
         let looking = format!("const test = () => {{ {script} }}; {LOOKING}");
@@ -134,13 +136,13 @@ impl<'a> Browser<'a> {
         }
     }
 
-    /// Waits until the page is there.
+    /// Waits until the playground has rendered a cluster or an error.
     pub(crate) fn wait_ready(&self) -> Step {
         self.wait("the playground to load", "return !!document.querySelector('.refused') || typeof raftworks === 'object' && !!document.querySelector('.cluster [data-key^=server], .purse')").map(drop)
     }
 
-    /// Waits until what was asked for is drawn. After a panic there are no frames to
-    /// wait for.
+    /// Waits a few animation frames for pending changes to render. Returns immediately if the app
+    /// has panicked.
     pub(crate) fn settle(&self) -> Step {
         let frames = "return window.raftworksGuard?.isDown() || new Promise(done => { let n = 4; const next = () => n-- > 0 ? requestAnimationFrame(next) : done(true); next(); })";
         self.run(frames).map(drop)
@@ -157,7 +159,7 @@ impl<'a> Browser<'a> {
             .ok_or_else(|| format!("no element matches {selector}").into())
     }
 
-    /// Chooses a file, in a field for files.
+    /// Selects a file in a file input.
     pub(crate) fn choose_file(&self, selector: &str, path: &std::path::Path) -> Step {
         let element = self.find(selector)?;
         let body = json!({ "text": path.display().to_string() });
@@ -165,14 +167,14 @@ impl<'a> Browser<'a> {
             .map(drop)
     }
 
-    /// Presses an element: with the pointer, or with a finger where the window is touched.
+    /// Clicks an element, or taps it on a touchscreen.
     pub(crate) fn click(&self, selector: &str) -> Step {
         let place = self.middle(selector)?;
         self.drag(&[place])
             .map_err(|error| error.while_at(format!("clicking {selector}")))
     }
 
-    /// The middle of what is in sight of an element, when it stands still.
+    /// Waits until an element stops moving, and returns the center of its visible part.
     pub(crate) fn middle(&self, selector: &str) -> Step<(f64, f64)> {
         let place =
             include_str!("scripts/place.js").replace("SELECTOR", &json!(selector).to_string());
@@ -181,13 +183,13 @@ impl<'a> Browser<'a> {
         Ok((number(0), number(1)))
     }
 
-    /// Points at a place of the window.
+    /// Moves the mouse to a position in the viewport.
     pub(crate) fn hover_at(&self, x: f64, y: f64) -> Step {
         self.point("mouse", &json!([moved_to((x, y), 0)]))
     }
 
-    /// Presses, moves through these places, and lets go; of one place it is a click, or a
-    /// tap.
+    /// Presses at the first point, moves through the rest and releases. A single point is a click
+    /// or tap.
     pub(crate) fn drag(&self, places: &[(f64, f64)]) -> Step {
         let pointer = if self.session.look().touch {
             "touch"
@@ -210,7 +212,8 @@ impl<'a> Browser<'a> {
         self.post("/actions", &body).map(drop)
     }
 
-    /// Presses keys one after the other: names as in [`key`], or single characters.
+    /// Presses keys in sequence. Each is a name that [`key_code`] knows, a character, or a chord
+    /// such as `Ctrl+z`.
     pub(crate) fn press(&self, keys: &[&str]) -> Step {
         let mut steps = Vec::new();
         for name in keys {
@@ -231,14 +234,14 @@ impl<'a> Browser<'a> {
         self.post("/actions", &body).map(drop)
     }
 
-    /// Types into whatever has the focus.
+    /// Types into the focused element.
     pub(crate) fn type_text(&self, text: &str) -> Step {
         let keys: Vec<String> = text.chars().map(String::from).collect();
         let keys: Vec<&str> = keys.iter().map(String::as_str).collect();
         self.press(&keys)
     }
 
-    /// The text of an element.
+    /// Returns the `innerText` of an element.
     pub(crate) fn text(&self, selector: &str) -> Step<String> {
         let script = format!(
             "return document.querySelector({})?.innerText ?? null",
@@ -250,7 +253,7 @@ impl<'a> Browser<'a> {
             .ok_or_else(|| format!("no element matches {selector}").into())
     }
 
-    /// Goes into a frame, or out of all.
+    /// Switches to an iframe, or to the top-level page for `None`.
     pub(crate) fn frame(&self, selector: Option<&str>) -> Step {
         let id = match selector {
             Some(selector) => {
@@ -270,18 +273,18 @@ impl<'a> Browser<'a> {
         self.post("/frame", &json!({ "id": frame })).map(drop)
     }
 
-    /// A picture of the window.
+    /// Returns a PNG screenshot of the viewport.
     pub(crate) fn picture(&self) -> Step<Vec<u8>> {
         decoded(&self.session.get("/screenshot")?)
     }
 
-    /// A command of Chromium's own protocol.
+    /// Sends a Chrome `DevTools` Protocol command.
     pub(crate) fn chromium(&self, command: &str, parameters: &Value) -> Step<Value> {
         self.session.chromium(command, parameters)
     }
 
-    /// From now on, each file takes so long, in milliseconds. A first visitor has none of them
-    /// yet; in Chromium.
+    /// Adds latency to every subsequent request, optionally bypassing the service worker to mimic a
+    /// first visit. Chromium only.
     pub(crate) fn delay_files(&self, by_ms: u32, is_first_visit: bool) -> Step {
         self.chromium("Network.enable", &json!({}))?;
         let slow = json!({ "offline": false, "latency": by_ms, "downloadThroughput": -1, "uploadThroughput": -1 });
@@ -291,21 +294,23 @@ impl<'a> Browser<'a> {
             .map(drop)
     }
 
-    /// The page as a PDF document.
+    /// Prints the page to a PDF.
     pub(crate) fn print(&self) -> Step<Vec<u8>> {
         decoded(&self.post("/print", &json!({ "orientation": "landscape" }))?)
     }
 
-    /// Shows the page as it would be printed, or as usual; in Chromium.
+    /// Turns emulation of print media on or off. Chromium only.
     pub(crate) fn print_media(&self, print: bool) -> Step {
         let media = json!({ "media": if print { "print" } else { "" } });
         let done = self.session.chromium("Emulation.setEmulatedMedia", &media);
         done.map(drop)
     }
 
-    /// The errors on the console since the last call, and violations of the
-    /// content policy, which stand there too. Where the driver does not tell,
-    /// the witness does that our server puts into each page.
+    /// Returns the console errors and warnings since the last call, including Content Security
+    /// Policy violations.
+    ///
+    /// Only Chromium's driver exposes the console. For other browsers, the test server injects a
+    /// script that records errors.
     pub(crate) fn errors(&self) -> Step<Vec<String>> {
         if self.kind() != Kind::Chromium {
             let seen = self.run("return (window.witness ?? []).splice(0)")?;
@@ -326,7 +331,7 @@ fn moved_to((x, y): (f64, f64), duration: u32) -> Value {
     json!({ "type": "pointerMove", "duration": duration, "x": x.round() as i64, "y": y.round() as i64 })
 }
 
-/// Bytes that came as text.
+/// Decodes a base64 string.
 fn decoded(value: &Value) -> Step<Vec<u8>> {
     use base64::Engine as _;
     let text = value
@@ -336,7 +341,7 @@ fn decoded(value: &Value) -> Step<Vec<u8>> {
     bytes.map_err(|error| error.to_string().into())
 }
 
-/// The code of a key.
+/// Returns the WebDriver code for a key name or character.
 fn key(name: &str) -> String {
     let code = match name {
         "Enter" => '\u{e007}',
@@ -356,7 +361,7 @@ fn key(name: &str) -> String {
     code.to_string()
 }
 
-/// Fails with both values when they differ.
+/// Fails with both values if they differ.
 #[expect(
     clippy::needless_pass_by_value,
     reason = "calls read better without borrows"
@@ -368,7 +373,7 @@ pub(crate) fn equal<T: PartialEq + Debug>(what: &str, found: T, expected: T) -> 
     Err(format!("{what}: expected {expected:?}, found {found:?}").into())
 }
 
-/// Fails unless it is so.
+/// Fails if the condition is false.
 pub(crate) fn check(what: &str, so: bool) -> Step {
     if so {
         Ok(())

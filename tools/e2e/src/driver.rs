@@ -1,5 +1,4 @@
-//! The browsers that we test in, and their drivers: each started on a free port,
-//! and stopped whatever happens.
+//! Starts the WebDriver server for each supported browser on a free port, and kills it on drop.
 
 use std::fmt::{self, Display};
 use std::io::{BufRead, BufReader};
@@ -7,10 +6,10 @@ use std::net::{TcpListener, TcpStream};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-/// How long a driver may take to listen.
+/// Timeout for a driver to start listening.
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// A browser that we test in.
+/// A supported browser.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub(crate) enum Kind {
     /// Chromium, via chromedriver
@@ -31,17 +30,16 @@ impl Display for Kind {
     }
 }
 
-/// A running driver. Dropping it ends it, and the browsers that it started.
+/// A running WebDriver server. Dropping it kills the processes that were started for it.
 pub(crate) struct Driver {
-    /// Whose driver it is.
     pub(crate) kind: Kind,
     processes: Vec<Child>,
     port: u16,
 }
 
 impl Driver {
-    /// Starts the driver that `CHROMEDRIVER`, `GECKODRIVER` or `WEBKITDRIVER`
-    /// names, or the one on the path.
+    /// Starts the driver named by `CHROMEDRIVER`, `GECKODRIVER` or `WEBKITDRIVER`, or else the one
+    /// on `PATH`.
     pub(crate) fn start(kind: Kind) -> Result<Driver, String> {
         let mut driver = Driver {
             kind,
@@ -58,7 +56,8 @@ impl Driver {
             }
             Kind::Firefox => {
                 let mut command = program("GECKODRIVER", "geckodriver");
-                // Any port, too, for the protocol that we do not speak.
+                // The WebSocket is unused, but needs a free port so that several drivers can run at
+                // once.
                 command.args(["--port", "0", "--websocket-port", "0"]);
                 driver.says(&mut command, |line| {
                     let (_, address) = line.split_once("Listening on ")?;
@@ -70,19 +69,19 @@ impl Driver {
         Ok(driver)
     }
 
-    /// A screen that nobody sees, and the driver with it.
+    /// Starts a virtual display and the WebKit driver on it, and returns the driver's port.
     fn webkit(&mut self) -> Result<u16, String> {
         let mut screen = Command::new("Xvfb");
         screen.args(["-displayfd", "1", "-screen", "0", "1600x1200x24"]);
         screen.args(["-nolisten", "tcp"]);
         let display: u32 = self.says(&mut screen, |line| line.trim().parse().ok())?;
-        // It takes a port and cannot choose one.
+        // This driver cannot pick a free port itself.
         let free = TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr());
         let port = free.map_err(|error| error.to_string())?.port();
         let mut command = program("WEBKITDRIVER", "WebKitWebDriver");
         command.args(["--host=127.0.0.1", &format!("--port={port}")]);
         command.env("DISPLAY", format!(":{display}"));
-        // No graphics card, no session of a desktop.
+        // There is no GPU and no desktop session.
         command.env("LIBGL_ALWAYS_SOFTWARE", "1");
         command
             .env("NO_AT_BRIDGE", "1")
@@ -110,7 +109,7 @@ impl Driver {
         self.processes.last_mut().ok_or_else(String::new)
     }
 
-    /// Starts a program and waits until one of its lines says what we look for.
+    /// Spawns a program and reads its output until `find` returns a value for a line.
     fn says<T>(
         &mut self,
         command: &mut Command,
@@ -123,7 +122,7 @@ impl Driver {
             .ok_or("cannot capture the driver's stdout")?;
         let mut lines = BufReader::new(output).lines().map_while(Result::ok);
         let found = lines.find_map(|line| find(&line));
-        // Its further words are read, so that it never waits for a reader.
+        // Drain the remaining output so that the process never blocks on a full pipe.
         std::thread::spawn(move || lines.for_each(drop));
         found.ok_or_else(|| {
             let program = command.get_program().to_string_lossy();
@@ -131,7 +130,7 @@ impl Driver {
         })
     }
 
-    /// The address of a command.
+    /// Returns the URL of a WebDriver endpoint.
     pub(crate) fn url(&self, path: &str) -> String {
         format!("http://127.0.0.1:{}{path}", self.port)
     }
@@ -143,7 +142,7 @@ fn program(variable: &str, usual: &str) -> Command {
 
 impl Drop for Driver {
     fn drop(&mut self) {
-        // The screen goes last.
+        // Reverse order, so that the virtual display outlives the driver.
         for process in self.processes.iter_mut().rev() {
             let _ = process.kill();
             let _ = process.wait();

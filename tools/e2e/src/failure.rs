@@ -1,24 +1,24 @@
-//! Why a step did not come out: the page is not as it should be, or the driver, or its
-//! browser, did not do what it was asked to. Only what may be the second is ever forgiven.
+//! Test errors, classified by whether the page or the WebDriver server is at fault. Only errors
+//! that the driver may have caused are retried.
 
 use std::fmt::{self, Display};
 
-/// What a step of a test comes to.
+/// Result of a test or of one of its steps.
 pub(crate) type Step<T = ()> = Result<T, Failure>;
 
-/// Why a step did not come out.
+/// Reason that a test step failed.
 #[derive(Debug)]
 pub(crate) enum Failure {
-    /// The page is not as it should be, as far as anybody knows.
+    /// The page behaved incorrectly.
     Page(String),
-    /// What was waited for did not come: so it looks when a driver loses a key or a click.
+    /// A wait timed out. This can also happen if the driver drops a key press or a click.
     Late(String),
     /// The driver gave no answer, or lost its browser, or that trapped by itself.
     Driver(String),
 }
 
-/// What drivers call it when they have failed themselves, and not the page.
-/// (<https://www.w3.org/TR/webdriver2/#errors>)
+/// [WebDriver error codes](https://www.w3.org/TR/webdriver2/#errors) that indicate a fault in the
+/// driver rather than in the page.
 const OF_DRIVERS: &[&str] = &[
     "invalid session id",
     "no such window",
@@ -32,7 +32,7 @@ const OF_DRIVERS: &[&str] = &[
 ];
 
 impl Failure {
-    /// What a driver answered: a name from the standard's list, and what it says of it.
+    /// Classifies a WebDriver error response by its error code.
     pub(crate) fn answered(name: &str, says: &str) -> Failure {
         let message = format!("{name}: {says}");
         if OF_DRIVERS.contains(&name) {
@@ -42,12 +42,12 @@ impl Failure {
         }
     }
 
-    /// Whether it may say nothing about the page.
+    /// Returns whether the driver, rather than the page, may have caused the error.
     pub(crate) fn may_be_the_driver(&self) -> bool {
         matches!(self, Failure::Late(_) | Failure::Driver(_))
     }
 
-    /// The same, when it can only be the driver's.
+    /// Reclassifies the error as a driver error.
     #[must_use]
     pub(crate) fn of_the_driver(self) -> Failure {
         match self {
@@ -57,7 +57,7 @@ impl Failure {
         }
     }
 
-    /// The same, with what was going on.
+    /// Prefixes the message with the operation that was in progress.
     #[must_use]
     pub(crate) fn while_at(self, what: impl Display) -> Failure {
         match self {

@@ -7,22 +7,23 @@ use crate::browser::{Browser, Look, Step};
 use crate::driver::{Driver, Kind};
 use crate::server::Server;
 
-/// Five clients that write without a pause keep this many servers busy.
+/// Returns a scenario in which five clients write continuously. `timing` holds its latency and
+/// timeout settings.
 fn busy(servers: u64, times: &str) -> String {
     let clients = "client pause 0ms\\n".repeat(5);
     format!("servers {servers}\\n{times}\\nloss 2%\\nduplicate 1%\\nuntil 60s\\n{clients}")
 }
 
-/// Where anything can be opened and played.
+/// URL of the Explore tab, which can open any scenario.
 const EXPLORE: &str = "index.html#v=2&scenario=leader-crash";
 
-/// As long as messages of a local network take.
+/// Latency of a local network.
 const NEAR: &str = "latency 8ms..12ms";
-/// So long that more than 250 messages are on their way between 25 servers: the page
-/// draws those of one direction as one then.
+/// Latency high enough that 25 servers have more than 250 messages in flight, at which point the
+/// cluster view draws one marker per link direction.
 const FAR: &str = "latency 240ms..260ms\\nelection-timeout 2s..4s";
 
-/// Measures and prints all of them.
+/// Runs every benchmark and prints the results.
 pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> Step {
     let server = Server::start(dist)?;
     let driver = Driver::start(Kind::Chromium)?;
@@ -44,8 +45,8 @@ pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> Step {
     }
     let five = busy(5, NEAR);
     browser.run(&format!("raftworks.pause(); raftworks.open('{five}')"))?;
-    // The browser compiles what is used often once more, and better: that comes
-    // first, as it does when somebody plays. Then the median of five.
+    // Discard three warm-up runs, during which the browser's optimizing compiler kicks in, and take
+    // the median of the other five.
     let simulate = "const rates = []; for (let i = 0; i < 8; i++) { raftworks.restart(i); const t = performance.now(); raftworks.seek(100000); rates.push(1e8 / (performance.now() - t)); } return rates.slice(3).sort((a, b) => a - b)[2]";
     let rate = browser.run(simulate)?.as_f64().unwrap_or_default();
     line(
@@ -69,7 +70,7 @@ pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> Step {
     browser.settle()?;
     frames(&browser, &five, "5 servers, sequence view", 4.0)?;
     diagram(&browser, &five)?;
-    // Last, since the memory of a long run is never given back.
+    // These run last, because WebAssembly memory never shrinks after a long run.
     for (events, target_ms) in [(100_000, 16.0), (1_000_000, 50.0)] {
         browser.go("about:blank")?;
         browser.go(&server.url(EXPLORE))?;
@@ -79,8 +80,8 @@ pub(crate) fn print(dist: &Path, stepping: Option<&Path>) -> Step {
     Ok(())
 }
 
-/// How long it takes until something moves that was never fetched before: the median of five
-/// browsers that have started, and are at rest.
+/// Returns the time to first contentful paint in milliseconds with a cold cache, as the median over
+/// five idle, freshly started browsers.
 fn first_picture(driver: &Driver, server: &Server) -> Step<f64> {
     let mut times = Vec::new();
     for _ in 0..5 {
@@ -96,7 +97,7 @@ fn first_picture(driver: &Driver, server: &Server) -> Step<f64> {
     Ok(times[2])
 }
 
-/// How fast the simulator is, built for speed, when nothing is kept.
+/// Measures the event rate of the speed-optimized simulator module, which records no history.
 fn steps(browser: &Browser<'_>, module: &Path) -> Step {
     use base64::Engine as _;
     let bytes = std::fs::read(module).map_err(|error| error.to_string())?;
@@ -116,10 +117,8 @@ fn steps(browser: &Browser<'_>, module: &Path) -> Step {
     Ok(())
 }
 
-/// How long it takes to get to a random moment: the seek alone, and what a reader waits
-/// for who drags the playhead there, the next frame's script included; both within what was
-/// simulated. And the memory of
-/// the program, which does not give any back: the most that it took so far.
+/// Measures seeks to random positions within the simulated range: the seek alone, and a playhead
+/// drag including the next frame's script time. Also prints the peak WebAssembly memory.
 fn seeks(browser: &Browser<'_>, scenario: &str, events: u64, target_ms: f64) -> Step {
     browser.run(&format!("raftworks.pause(); raftworks.open('{scenario}')"))?;
     let simulate = "raftworks.seek(Math.min(EVENTS, raftworks.state().event + 100000)); return raftworks.state().event === EVENTS";
@@ -153,7 +152,7 @@ fn seeks(browser: &Browser<'_>, scenario: &str, events: u64, target_ms: f64) -> 
     Ok(())
 }
 
-/// Script time of drawing the diagram of 100,000 events, all of them in sight.
+/// Measures script time per frame for a sequence diagram with 100,000 visible events.
 fn diagram(browser: &Browser<'_>, scenario: &str) -> Step {
     browser.run(&format!(
         "raftworks.pause(); raftworks.open('{scenario}'); raftworks.seek(100000)"
@@ -175,10 +174,11 @@ fn diagram(browser: &Browser<'_>, scenario: &str) -> Step {
     Ok(())
 }
 
-/// Script time per frame while busy servers are shown.
+/// Measures script time per frame while a scenario plays.
 fn frames(browser: &Browser<'_>, scenario: &str, what: &str, target_ms: f64) -> Step {
     browser.run(&format!("raftworks.open('{scenario}'); raftworks.speed(0.05); raftworks.seekTime(9000000); raftworks.play()"))?;
-    // Frames are counted here: the page still knows those of the scenario before.
+    // Count frames here, because `raftworks.frames()` still includes those of the previous
+    // scenario.
     browser.run("return (async () => { for (let n = 0; n < 600; n++) await new Promise(requestAnimationFrame) })()")?;
     let measured = "raftworks.pause(); const f = raftworks.frames().slice(-500).sort((a, b) => a - b); return [f[Math.floor(f.length / 2)], f[Math.floor(f.length * 0.99)], raftworks.state().messages.length, document.querySelectorAll('.crowd').length]";
     let measured = browser.run(measured)?;

@@ -1,8 +1,7 @@
-//! The page in a real browser, driven through WebDriver: tests that do what a
-//! newcomer does, screenshots, and the figures that the README promises.
+//! End-to-end tests, screenshots and benchmarks of the playground in a real browser, driven through
+//! WebDriver.
 //!
-//! `cargo xtask test`, `shots` and `bench` call this; it expects a release build
-//! in `dist/`.
+//! `cargo xtask test`, `shots` and `bench` run this binary. It expects a release build in `dist/`.
 
 mod browser;
 mod driver;

@@ -1,5 +1,5 @@
-//! A static file server for the built page, as strict as a careful host: the
-//! content policy as a header, and the page also in a sub-folder.
+//! Static file server for the built playground. It sends a strict Content Security Policy header
+//! and also serves the site from a subdirectory.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
@@ -11,8 +11,7 @@ use std::time::Duration;
 
 use crate::hosts::{Files, Host};
 
-/// The folder in which the page is served a second time, to prove that its
-/// paths are relative.
+/// URL prefix under which the site is served a second time, to verify that its paths are relative.
 pub(crate) const SUB_FOLDER: &str = "/some/folder/";
 
 /// A scenario file that the site serves for tests of the `src` attribute.
@@ -22,15 +21,14 @@ const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; 
      style-src 'self'; img-src 'self' data:; font-src 'self'; connect-src 'self'; \
      frame-src 'self'; base-uri 'none'; form-action 'none'";
 
-/// The pages of the book bring scripts and styles in their text, as mdBook makes them.
+/// Policy for the book, whose pages contain the inline scripts and styles that mdBook generates.
 const POLICY_OF_BOOK: &str = "default-src 'none'; script-src 'self' 'unsafe-inline'; \
      style-src 'self' 'unsafe-inline'; img-src 'self' data:; connect-src 'self'; frame-src 'self'";
 
-/// How long a browser may take to say what it wants.
+/// Timeout for reading a request.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Notes what goes wrong in a page, for drivers that do not tell what stands on
-/// the console.
+/// Script that records errors in `window.witness`, for drivers that do not expose the console.
 const WITNESS: &str = "window.witness = [];
 const note = (...words) => window.witness.push(words.map(String).join(' '));
 addEventListener('error', event => note(event.message || `not loaded: ${event.target.src ?? event.target.href}`, event.error?.stack ?? ''), true);
@@ -42,7 +40,7 @@ for (const level of ['error', 'warn']) {
 }
 ";
 
-/// A running server; it stops when dropped, and no connection outlives it.
+/// A running HTTP server, which stops accepting connections on drop.
 pub(crate) struct Server {
     stopped: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
@@ -51,7 +49,7 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    /// Serves this folder on a free port of this machine.
+    /// Serves `folder` on a free local port.
     pub(crate) fn start(folder: &Path) -> Result<Server, String> {
         if !folder.join("index.html").is_file() {
             return Err(format!(
@@ -71,7 +69,7 @@ impl Server {
                         return;
                     }
                     let files = Arc::clone(&files);
-                    // A browser that left does not want the answer.
+                    // Ignore I/O errors, since the browser may have closed the connection.
                     std::thread::spawn(move || answer(&files, stream).ok());
                 }
             })
@@ -84,7 +82,7 @@ impl Server {
         })
     }
 
-    /// What it serves.
+    /// Returns the directory being served.
     pub(crate) fn folder(&self) -> &Path {
         &self.folder
     }
@@ -94,7 +92,7 @@ impl Server {
         format!("http://localhost:{}/{path}", self.address.port())
     }
 
-    /// The address of a file.
+    /// Returns the URL of a file.
     pub(crate) fn url(&self, path: &str) -> String {
         format!("http://{}/{}", self.address, path.trim_start_matches('/'))
     }
@@ -103,7 +101,7 @@ impl Server {
 impl Drop for Server {
     fn drop(&mut self) {
         self.stopped.store(true, Ordering::SeqCst);
-        // It waits for a connection; this is one.
+        // Wake the thread that is blocked in `accept`.
         let _ = TcpStream::connect(self.address);
         if let Some(thread) = self.thread.take() {
             let _ = thread.join();
@@ -111,7 +109,7 @@ impl Drop for Server {
     }
 }
 
-/// Answers one request: each has a connection of its own.
+/// Handles a connection, which carries exactly one request.
 fn answer(files: &Files, mut stream: TcpStream) -> std::io::Result<()> {
     stream.set_read_timeout(Some(PATIENCE))?;
     let mut lines = BufReader::new(stream.try_clone()?).lines();
@@ -175,7 +173,7 @@ fn file(files: &Files, host: Host, path: &str) -> Option<Vec<u8>> {
     })
 }
 
-/// A page with the witness before all other scripts.
+/// Injects the error recorder into a page, ahead of all other scripts.
 fn witnessed(page: &[u8]) -> Vec<u8> {
     let page = String::from_utf8_lossy(page);
     let with = "<head><script src=\"witness.js\"></script>";

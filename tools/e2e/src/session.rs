@@ -1,5 +1,4 @@
-//! A session with a browser, by WebDriver: JSON over HTTP. How a browser is made
-//! to look as a test wants it is different for each, and stays in this file.
+//! WebDriver sessions (JSON over HTTP), including the browser-specific code for device emulation.
 
 use std::time::Duration;
 
@@ -10,23 +9,23 @@ use crate::browser::Look;
 use crate::driver::{Driver, Kind};
 use crate::failure::{Failure, Step};
 
-/// Windows with bars do not get narrower than about this, in CSS pixels.
+/// Approximate minimum width of a window with toolbars, in CSS pixels.
 const NARROWEST: u32 = 500;
 
-/// Longer than any script may take.
+/// HTTP timeout, which must exceed the script timeout.
 const PATIENCE: Duration = Duration::from_secs(150);
 
-/// How long a window may take to begin to change its size.
+/// Interval between checks of the window size. It is long enough for a resize to begin.
 const MOMENT: Duration = Duration::from_millis(100);
 
-/// A session; it ends when dropped.
+/// A WebDriver session, which ends on drop.
 pub(crate) struct Session<'a> {
     driver: &'a Driver,
     id: String,
     look: Look,
 }
 
-/// Errors of the driver are answers; a driver that does not answer is an error.
+/// Sets the timeout, and treats HTTP error statuses as responses so that their bodies can be read.
 fn patient<B>(request: RequestBuilder<B>) -> RequestBuilder<B> {
     let config = request.config().http_status_as_error(false);
     config.timeout_global(Some(PATIENCE)).build()
@@ -39,7 +38,7 @@ fn call(method: &str, url: &str, body: &Value) -> Step<Value> {
         _ => patient(ureq::post(url)).send_json(body),
     };
     let mut answer = answer.map_err(|error| Failure::Driver(format!("{method} {url}: {error}")))?;
-    // Pictures and printed pages are large.
+    // Screenshots and PDFs are large.
     let body = answer.body_mut().with_config().limit(64 << 20);
     let answer: Value = body
         .read_json()
@@ -55,7 +54,7 @@ fn call(method: &str, url: &str, body: &Value) -> Step<Value> {
 }
 
 impl<'a> Session<'a> {
-    /// Opens a window that looks like this.
+    /// Starts a session whose window emulates the given device.
     pub(crate) fn open(driver: &'a Driver, look: Look) -> Step<Session<'a>> {
         let (name, options) = match driver.kind {
             Kind::Chromium => ("goog:chromeOptions", chromium(look)),
@@ -76,13 +75,13 @@ impl<'a> Session<'a> {
         if driver.kind == Kind::Firefox && look.width < NARROWEST {
             session.go_to_popup()?;
         }
-        // What judges a whole page takes a while on a busy machine.
+        // Scripts that audit a whole page are slow on a busy machine.
         session.post("/timeouts", &json!({ "script": 120_000 }))?;
         session.take_look()?;
         Ok(session)
     }
 
-    /// Windows without bars may be as narrow as a phone.
+    /// Switches to a popup window, which has no toolbars and can therefore be as narrow as a phone.
     fn go_to_popup(&self) -> Step {
         let script = "window.open('about:blank', '', 'popup,width=390,height=844')";
         self.post("/execute/sync", &json!({ "script": script, "args": [] }))?;
@@ -91,8 +90,8 @@ impl<'a> Session<'a> {
         self.post("/window", &json!({ "handle": last })).map(drop)
     }
 
-    /// Lets go of all keys and pointers, forgets where the reader was, and shows nothing,
-    /// for the next test.
+    /// Prepares for the next test: releases all keys and pointers, clears local storage and loads a
+    /// blank page.
     pub(crate) fn clear(&self) -> Step {
         call("DELETE", &self.url("/actions"), &Value::Null)?;
         self.post("/frame", &json!({ "id": Value::Null }))?;
@@ -100,18 +99,16 @@ impl<'a> Session<'a> {
         self.post("/execute/sync", &forget)?;
         self.post("/url", &json!({ "url": "about:blank" }))?;
         match self.kind() {
-            // What was saved is listed in a bar of the window itself, which stays.
+            // A download bar persists across pages and shrinks the viewport, so resize again.
             Kind::Webkit => self.take_look(),
             Kind::Chromium | Kind::Firefox => Ok(()),
         }
     }
 
-    /// What it looks like.
     pub(crate) fn look(&self) -> Look {
         self.look
     }
 
-    /// Which browser it is.
     pub(crate) fn kind(&self) -> Kind {
         self.driver.kind
     }
@@ -120,17 +117,17 @@ impl<'a> Session<'a> {
         self.driver.url(&format!("/session/{}{path}", self.id))
     }
 
-    /// A command that changes something.
+    /// Sends a POST command to the session.
     pub(crate) fn post(&self, path: &str, body: &Value) -> Step<Value> {
         call("POST", &self.url(path), body)
     }
 
-    /// A command that asks for something.
+    /// Sends a GET command to the session.
     pub(crate) fn get(&self, path: &str) -> Step<Value> {
         call("GET", &self.url(path), &Value::Null)
     }
 
-    /// Makes the window look as it shall, as far as it can change.
+    /// Applies the parts of the device profile that can change after startup.
     fn take_look(&self) -> Step {
         match self.kind() {
             Kind::Chromium => self.emulate(self.look),
@@ -138,7 +135,7 @@ impl<'a> Session<'a> {
         }
     }
 
-    /// A command of Chromium's own protocol.
+    /// Sends a Chrome `DevTools` Protocol command.
     pub(crate) fn chromium(&self, command: &str, parameters: &Value) -> Step<Value> {
         let body = json!({ "cmd": command, "params": parameters });
         self.post("/goog/cdp/execute", &body)
@@ -168,7 +165,7 @@ impl<'a> Session<'a> {
         Ok(())
     }
 
-    /// Gives the page itself this size: the window is larger by its own bars.
+    /// Resizes the window until the viewport, which excludes the toolbars, has the given size.
     fn resize(&self, width: u32, height: u32) -> Step {
         let (mut wide, mut high) = (i64::from(width), i64::from(height));
         let mut inner = (0, 0);
@@ -190,8 +187,7 @@ impl<'a> Session<'a> {
         Err(Failure::Driver(found))
     }
 
-    /// The size of the page itself, when it is that of a moment before: a window takes
-    /// its time to become what it was asked to be.
+    /// Returns the viewport size once two consecutive readings agree. Resizing is asynchronous.
     fn settled_size(&self) -> Step<(i64, i64)> {
         let script = json!({ "script": "return [innerWidth, innerHeight]", "args": [] });
         let mut before = None;
@@ -240,7 +236,7 @@ fn chromium(look: Look) -> Value {
 }
 
 fn firefox(look: Look) -> Value {
-    // 1 is a pointer that is coarse and cannot hover, 6 one that is fine and can.
+    // Pointer capability flags: 1 is coarse without hover, 6 is fine with hover.
     let pointer = if look.touch { 1 } else { 6 };
     let mut options = json!({
         "args": ["-headless"],
@@ -250,7 +246,7 @@ fn firefox(look: Look) -> Value {
             "ui.primaryPointerCapabilities": pointer,
             "ui.allPointerCapabilities": pointer,
             "dom.w3c_touch_events.enabled": i32::from(look.touch),
-            // Phones have no bars beside the page.
+            // Phones use overlay scrollbars.
             "ui.useOverlayScrollbars": i32::from(look.touch || look.width < NARROWEST),
             "browser.shell.checkDefaultBrowser": false,
         },
@@ -269,7 +265,7 @@ fn webkit() -> Step<Value> {
     Ok(json!({ "binary": binary, "args": ["--automation"] }))
 }
 
-/// WebKit's smallest browser, where Debian puts it: one folder per architecture.
+/// Finds WebKit's `MiniBrowser` in Debian's per-architecture library directories.
 fn mini_browser() -> Option<String> {
     let folders = std::fs::read_dir("/usr/lib").ok()?;
     let files = folders.filter_map(|folder| {

@@ -85,7 +85,8 @@ fn save(browser: &Browser<'_>, file: &Path) -> Step {
     Ok(())
 }
 
-/// Takes those whose name contains `filter`, at all widths or at one.
+/// Takes screenshots of the views whose name contains `filter`, at every width or only at
+/// `only_width`.
 pub(crate) fn take(
     dist: &Path,
     into: &Path,

@@ -1,5 +1,5 @@
-//! What a newcomer does, by topic. Each test has a fresh window, and fails on any
-//! error on the console.
+//! Runner for the browser tests, which are grouped by topic. Each test starts in a clean window and
+//! fails on any console error.
 
 mod book;
 mod editor;
@@ -30,24 +30,24 @@ use crate::failure::Failure;
 use crate::hosts::Host;
 use crate::server::Server;
 
-/// How many windows are open at a time: a machine like CI's has two cores.
+/// Number of tests that run in parallel. CI machines have two CPU cores.
 const WINDOWS: usize = 2;
 
-/// A test: its name, its window, where it starts, and what it does.
+/// A browser test: its name, device, start URL and body.
 #[derive(Clone, Copy)]
 pub(crate) struct Test {
     name: &'static str,
     look: Look,
     path: &'static str,
     run: fn(&Browser<'_>, &Server) -> Step,
-    /// Whether it looks at every view of the page: those take minutes, and run by
-    /// themselves, or when they are asked for by name.
+    /// Whether the test visits every view. Such tests take minutes, so they run only with `--views`
+    /// or when selected by name.
     every_view: bool,
-    /// Browsers in which it cannot run, each with the reason.
+    /// Browsers in which the test is skipped, each with the reason.
     not_in: &'static [(Kind, &'static str)],
 }
 
-/// A test on a laptop.
+/// Creates a test that runs in a desktop window.
 pub(crate) const fn test(
     name: &'static str,
     path: &'static str,
@@ -63,7 +63,7 @@ pub(crate) const fn test(
     }
 }
 
-/// A test of what is the same in every browser: once is enough.
+/// Restricts a test of browser-independent behavior to Chromium.
 pub(crate) const fn once(test: Test) -> Test {
     const SAME: &str = "browser-independent, so it runs only in Chromium";
     Test {
@@ -72,7 +72,7 @@ pub(crate) const fn once(test: Test) -> Test {
     }
 }
 
-/// All of them, the longest first.
+/// All test groups, slowest first.
 const TOPICS: &[&[Test]] = &[
     ways::TESTS,
     everyone::TESTS,
@@ -95,7 +95,7 @@ const TOPICS: &[&[Test]] = &[
     book::TESTS,
 ];
 
-/// Why a test cannot run in this browser, when it cannot.
+/// Returns the reason to skip a test in this browser, if there is one.
 fn obstacle(test: &Test, kind: Kind) -> Option<&'static str> {
     let own = test.not_in.iter().find(|(browser, _)| *browser == kind);
     if let Some((_, why)) = own {
@@ -119,8 +119,7 @@ fn obstacle(test: &Test, kind: Kind) -> Option<&'static str> {
     }
 }
 
-/// Runs the tests whose name contains `filter`, in this browser; those that look at
-/// every view if `views`.
+/// Runs the tests whose name contains `filter`. `views` selects the tests that visit every view.
 pub(crate) fn run(dist: &Path, kind: Kind, filter: &str, views: bool) -> Step {
     let all = TOPICS.iter().copied().flatten();
     let asked = |test: &&Test| {
@@ -130,8 +129,8 @@ pub(crate) fn run(dist: &Path, kind: Kind, filter: &str, views: bool) -> Step {
     let wanted = all.filter(asked);
     let (skipped, mut wanted): (Vec<&Test>, Vec<&Test>) =
         wanted.partition(|test| obstacle(test, kind).is_some());
-    // Windows that look the same are used again. Phones are first: theirs is a long test, which
-    // would be left running alone.
+    // Group tests by device so that windows can be reused. Phones go first, because their long test
+    // would otherwise run alone at the end.
     wanted.sort_by_key(|test| (!test.look.touch, test.look.calm, test.look.width));
     for test in &skipped {
         let why = obstacle(test, kind).unwrap_or_default();
@@ -166,7 +165,7 @@ pub(crate) fn run(dist: &Path, kind: Kind, filter: &str, views: bool) -> Step {
     )))
 }
 
-/// Takes one test after the other. How many passed and failed.
+/// Runs tests from the queue until it is empty, and returns the numbers that passed and failed.
 fn work(
     server: &Server,
     kind: Kind,
@@ -180,11 +179,11 @@ fn work(
         let Some(test) = next else {
             return Ok((passed, failed));
         };
-        // A driver loses a key, a click or its browser now and then: once is forgiven, and
-        // told.
+        // Drivers occasionally drop a key press or a click, or lose the browser. Retry such a
+        // failure once and report the retry.
         for left in (0..2).rev() {
             let start = Instant::now();
-            // Only Chromium opens quickly.
+            // Reuse the window, except in Chromium, which opens a new one quickly.
             let again = window.take().filter(|(look, browser)| {
                 kind != Kind::Chromium && *look == test.look && browser.clear().is_ok()
             });
@@ -224,8 +223,8 @@ fn work(
     }
 }
 
-/// A window for a test. A driver that does not open one is asked once more, which is told:
-/// that says nothing about the page.
+/// Opens a window for a test. A failure here cannot be the page's fault, so it is reported and
+/// retried once.
 fn open<'a>(driver: &'a Driver, test: &Test) -> Step<Browser<'a>> {
     let opened = Browser::open(driver, test.look).or_else(|failure| {
         let name = test.name;

@@ -1,20 +1,20 @@
-//! The views of the page: what the screenshots show, and what everyone must be
-//! able to use. A view more is a line here.
+//! Catalog of the playground's UI states, used for screenshots and accessibility tests. To cover a
+//! new state, add it to [`VIEWS`].
 
 use crate::browser::{Browser, Step};
 use crate::server::Server;
 
-/// A moment of the page.
+/// A UI state of the playground, and the steps to reach it.
 pub(crate) struct View {
-    /// What it is called.
+    /// Name used in filters, error messages and screenshot file names.
     pub(crate) name: &'static str,
-    /// Where it starts.
+    /// Start URL.
     path: &'static str,
-    /// What happens first; it waits for what it needs, with [`HELP`].
+    /// Async script that reaches the state. It can use the functions in [`HELPERS`].
     script: &'static str,
 }
 
-/// What the scripts of views are written with.
+/// JavaScript helpers for the scripts of views.
 const HELP: &str = "
 const until = test => new Promise(done => { const look = () => test() ? done() : requestAnimationFrame(look); look(); });
 const there = async selector => { await until(() => document.querySelector(selector)); return document.querySelector(selector); };
@@ -33,7 +33,7 @@ const open = (text, us) => { raftworks.open(text); raftworks.pause(); if (us) ra
 ";
 
 impl View {
-    /// Brings it into the window, in this language or in the browser's.
+    /// Loads the view in the given language, or in the browser's default.
     pub(crate) fn show(
         &self,
         browser: &Browser<'_>,
@@ -59,7 +59,7 @@ impl View {
     }
 }
 
-/// An address that asks for a language.
+/// Adds the `lang` parameter to a URL.
 fn in_language(path: &str, language: Option<&str>) -> String {
     let Some(code) = language else {
         return path.to_owned();
@@ -73,10 +73,9 @@ const fn view(name: &'static str, path: &'static str, script: &'static str) -> V
     View { name, path, script }
 }
 
-/// A leader crashed, and the next one leads.
+/// A run in which the leader has crashed and a new one has been elected.
 const RUN: &str = "index.html#v=2&scenario=leader-crash&at=224";
 
-/// All of them.
 pub(crate) const VIEWS: &[View] = &[
     view("first", "index.html", "raftworks.pause()"),
     view(

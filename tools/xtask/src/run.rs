@@ -1,18 +1,18 @@
-//! Running other programs, with their commands shown.
+//! Helpers for running external commands and copying files.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use crate::Outcome;
 
-/// Goes to the root of the workspace, wherever the command was called.
+/// Changes the working directory to the workspace root.
 pub(crate) fn enter_root() -> Outcome {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
     let root = root.ok_or("cannot find the workspace root")?;
     std::env::set_current_dir(root).map_err(|error| error.to_string())
 }
 
-/// A command line as one would type it.
+/// Formats a command as it would be typed into a shell.
 pub(crate) fn shown(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
     let words = words.map(|word| {
@@ -26,7 +26,7 @@ pub(crate) fn shown(command: &Command) -> String {
     words.collect::<Vec<_>>().join(" ")
 }
 
-/// Runs a command; its failure names the command.
+/// Prints and runs a command. The error message includes the command line.
 pub(crate) fn run(command: &mut Command) -> Outcome {
     println!("$ {}", shown(command));
     let status = command.status();
@@ -37,14 +37,14 @@ pub(crate) fn run(command: &mut Command) -> Outcome {
     }
 }
 
-/// Runs a command for what it prints, or nothing when it fails.
+/// Runs a command and returns its standard output, or `None` if it fails.
 pub(crate) fn output(command: &mut Command) -> Option<String> {
     let output = command.stderr(Stdio::null()).output().ok()?;
     let text = String::from_utf8(output.stdout).ok()?;
     output.status.success().then_some(text)
 }
 
-/// The kind of this machine, as the compiler names it.
+/// Returns the host's target triple.
 pub(crate) fn host() -> Outcome<String> {
     let version = output(Command::new("rustc").arg("-vV")).ok_or("rustc -vV failed")?;
     let mut lines = version.lines();
@@ -54,7 +54,7 @@ pub(crate) fn host() -> Outcome<String> {
         .to_owned())
 }
 
-/// `cargo` with these words.
+/// Creates a `cargo` command with these arguments.
 pub(crate) fn cargo(words: &[&str]) -> Command {
     let mut command = Command::new("cargo");
     command.args(words);

@@ -1,4 +1,4 @@
-//! The book beside the page.
+//! Tests the book's embedded players and search, and the playground's links to the book.
 
 use std::path::{Path, PathBuf};
 
@@ -116,7 +116,7 @@ fn figures(browser: &Browser<'_>, server: &Server) -> Step {
     browser.errors().map(drop)
 }
 
-/// The pages with figures, but for the one that is to be printed.
+/// Collects the pages that embed a player, except the print page.
 fn find(folder: &Path, pages: &mut Vec<PathBuf>) {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     for path in entries.map(|entry| entry.path()) {

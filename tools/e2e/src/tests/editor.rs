@@ -1,5 +1,5 @@
-//! The editor of scenarios: errors while typing, words to choose from, tidying,
-//! running, and that nothing typed gets lost.
+//! Tests the scenario editor: live errors, completion, formatting, running, files and draft
+//! retention.
 
 use serde_json::json;
 
@@ -11,7 +11,7 @@ use crate::server::Server;
 pub(super) const TESTS: &[Test] = &[
     test("the_editor_shows_errors_while_typing", "index.html", errors),
     Test {
-        // There, undoing is a command of the desktop's toolkit.
+        // In WebKit, undo is handled by the desktop toolkit.
         not_in: &[(Kind::Webkit, "the driver does not forward Ctrl+Z to GTK")],
         ..test("the_editor_completes_keywords", "index.html", offers)
     },
@@ -44,11 +44,11 @@ pub(super) const TESTS: &[Test] = &[
 
 pub(super) const FIELD: &str = "document.querySelector('[data-part=scenario-text]')";
 
-/// Opens the editor with this text, as if it were pasted, and the cursor at its end.
+/// Opens the editor and replaces its text as if by pasting, leaving the cursor at the end.
 pub(super) fn edit(browser: &Browser<'_>, text: &str) -> Step {
     browser.press(&["e"])?;
-    // What is pasted goes to where the focus is. It comes when the editor is open, and
-    // under a finger not to the field.
+    // Pasted text goes to the focused element. Wait until the dialog has taken focus, then focus
+    // the field, which does not get it automatically on touchscreens.
     browser.wait(
         "the editor",
         &format!("return {FIELD}?.value.length > 0 && document.querySelector('dialog').contains(document.activeElement)"),
@@ -71,7 +71,7 @@ fn errors(browser: &Browser<'_>, _: &Server) -> Step {
     browser.wait("two errors", &format!("{listed} return e.length === 2 && e[0].includes('line 2, column 7') && e[0].includes('did you mean “crash”') && e[1].includes('“leader”')"))?;
     let marked = browser.run("return [...document.querySelectorAll('.editor-marks .wrong')].map(m => m.innerText).join()")?;
     equal("the words marked as errors", marked, "crsh,leder".into())?;
-    // It lies exactly over the word in the field, which is the same sheet.
+    // The layer with the error marks must align exactly with the text field.
     let over = browser.run(&format!("const f = {FIELD}.getBoundingClientRect(), m = document.querySelector('.editor-marks').getBoundingClientRect(); return Math.abs(f.left - m.left) < 1 && Math.abs(f.top - m.top) < 1 && Math.abs(f.width - m.width) < 1 && {FIELD}.scrollWidth <= {FIELD}.clientWidth + 1"))?;
     equal(
         "the error overlay is aligned with the field",
@@ -84,14 +84,14 @@ fn errors(browser: &Browser<'_>, _: &Server) -> Step {
         browser.run("return document.querySelector('[data-action=format-text]').disabled")?,
         true.into(),
     )?;
-    // An error leads to its place: what is typed takes the place of the wrong word.
+    // Clicking an error selects the offending word, so typing replaces it.
     browser.click("[data-part=editor-errors] button")?;
     browser.type_text("crash")?;
     browser.wait(
         "one error",
         &format!("{listed} return e.length === 1 && e[0].includes('line 3, column 8')"),
     )?;
-    // The cluster was not touched, not even by trying to run it.
+    // Trying to run invalid text leaves the cluster unchanged.
     let digest = browser.run("return raftworks.digest()")?;
     browser.press(&["Ctrl+Enter"])?;
     browser.wait("the error message", "return document.querySelector('[data-part=scenario-error]')?.innerText.includes('line 3, column 8')")?;
@@ -186,7 +186,7 @@ fn draft(browser: &Browser<'_>, _: &Server) -> Step {
         "the draft to be restored",
         &format!("return {FIELD}?.value === 'servers 3\\nat 1s cra'"),
     )?;
-    // Another scenario is another text.
+    // Opening another scenario discards the draft.
     browser.press(&["Escape"])?;
     browser.wait(
         "the editor to close",
@@ -210,14 +210,14 @@ fn draft(browser: &Browser<'_>, _: &Server) -> Step {
 
 fn files(browser: &Browser<'_>, _: &Server) -> Step {
     edit(browser, "servers 7\n")?;
-    // What would be downloaded is caught before the browser asks where to put it.
+    // Intercept the download before the browser shows a save dialog.
     browser.run("window.saved = null; HTMLAnchorElement.prototype.click = function () { window.saved = this.download; window.savedHref = this.href; }")?;
     browser.click("[data-action=save-text]")?;
     browser.wait(
         "the download",
         "return window.saved === 'scenario.raft' && window.savedHref.startsWith('blob:')",
     )?;
-    // A file takes the place of the text; one that is too large does not.
+    // Loading a file replaces the text, unless the file is too large.
     let choose = |text: &str| {
         browser.run(&format!("const t = new DataTransfer(); t.items.add(new File([{text}], 'a.raft')); const i = document.querySelector('.editor input[type=file]'); i.files = t.files; i.dispatchEvent(new Event('change', {{bubbles: true}}))"))
     };
@@ -244,7 +244,7 @@ fn tried(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-action=try-text]")?;
     browser.wait("the results for all seeds", "const t = document.querySelector('[data-part=tried]'); const l = [...t.children].map(c => c.innerText); return t.getAttribute('aria-live') === 'polite' && l.length === 3 && l[0].includes('line 3') && l[0].endsWith('so with all 21 seeds') && l[1].includes('line 4: expect term 9 by 1s: not with seed 1 (21 of 21 seeds)') && l[2].includes('no property')")?;
     equal("digest", browser.run("return raftworks.digest()")?, digest)?;
-    // What came out of another text says nothing of this one.
+    // Editing the text clears the previous results.
     browser.run(&format!("{FIELD}.focus()"))?;
     browser.type_text("#")?;
     browser

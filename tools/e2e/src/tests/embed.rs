@@ -58,7 +58,7 @@ fn manners(browser: &Browser<'_>, _: &Server) -> Step {
     browser.frame(None)?;
     browser.run("window.scrollTo(0, 0)")?;
     browser.frame(Some("iframe"))?;
-    // Out of view: after the observers have been told, no frame is asked for.
+    // Once the intersection observers have fired, an off-screen player requests no frames.
     browser.wait("rendering to stop while offscreen", "const n = raftworks.frames().length; return new Promise(done => setTimeout(() => done(raftworks.frames().length === n), 100))")?;
     let time = browser.run("return raftworks.state().time_us")?;
     equal(
@@ -71,7 +71,8 @@ fn manners(browser: &Browser<'_>, _: &Server) -> Step {
     equal("the host page's scroll position", scrolled, 0.into())
 }
 
-/// The element plays an author's own text from its start to its end, answers, and tells.
+/// The element plays a custom scenario from `start` to `end`, responds to API calls and dispatches
+/// events.
 fn element(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("window.told = []; const it = document.querySelector('#own'); for (const name of ['ready', 'play', 'ended', 'leaderchange', 'error']) it.addEventListener(name, event => told.push(name + (event.detail?.leader ?? event.detail?.message ?? ''))); it.scrollIntoView({block: 'center'})")?;
     browser.wait(
@@ -102,14 +103,13 @@ fn element(browser: &Browser<'_>, _: &Server) -> Step {
         &told,
         told.contains("play") && told.contains("leaderchange") && !told.contains("error"),
     )?;
-    // Played once more, it begins again, and what was done to the cluster is gone.
+    // Playing again restarts from the beginning and discards any actions.
     browser.run("return document.querySelector('#own').play()")?;
     browser.wait(
         "playback to restart",
         "const it = document.querySelector('#own'); return !it.paused && it.currentTime < 1.35",
     )?;
-    // A page that moves the element keeps its scenario, and is answered before anybody
-    // scrolls to where the element is now.
+    // A moved element keeps its scenario and responds to API calls before it is scrolled into view.
     browser.run("document.body.prepend(document.querySelector('#own')); window.scrollTo(0, document.body.scrollHeight)")?;
     let servers = browser
         .run("return document.querySelector('#own').state().then(state => state.servers.length)")?;
@@ -120,7 +120,7 @@ fn element(browser: &Browser<'_>, _: &Server) -> Step {
     )
 }
 
-/// Whoever types into the page around a player is not interrupted by it.
+/// A question in the player must not steal keyboard focus from the host page.
 fn question(browser: &Browser<'_>, _: &Server) -> Step {
     let script = "const [field, player, text] = ['input', 'raft-playground', 'script'].map(it => document.createElement(it)); text.type = 'text/raft'; text.textContent = 'servers 3\\nwhen leader ask \"Who leads?\" right \"One\" wrong \"All\" because \"One vote each.\"'; player.append(text); document.body.replaceChildren(field, player); field.focus(); player.playbackRate = 1; return player.play()";
     browser.run(script)?;

@@ -1,5 +1,5 @@
-//! For everyone: every view in every size and theme, two languages, the keyboard, names for
-//! those who hear the page, and paper.
+//! Accessibility and layout tests: every view in each size and theme, both languages, keyboard
+//! navigation, screen reader labels and printing.
 
 use serde_json::{Value, json};
 
@@ -18,7 +18,8 @@ const fn every(name: &'static str, look: Look, run: fn(&Browser<'_>, &Server) ->
     })
 }
 
-/// What each browser lays out in its own way: the rooms, and what takes the sentence.
+/// Views that are checked in every browser, because layout differs between engines: the tabs and
+/// the states that replace the caption.
 const MAIN_VIEWS: [&str; 15] = [
     "first",
     "bet",
@@ -103,7 +104,7 @@ pub(super) const TESTS: &[Test] = &[
     }),
 ];
 
-/// Fails with all that was found.
+/// Fails with a list of all findings, if there are any.
 fn none(found: &[String]) -> Step {
     if found.is_empty() {
         return Ok(());
@@ -123,7 +124,7 @@ fn in_english(browser: &Browser<'_>, server: &Server) -> Step {
     judge(browser, server, VIEWS.iter(), None)
 }
 
-/// German is longer, and nothing English is left in it.
+/// German strings are longer, and no English may remain.
 fn in_german(browser: &Browser<'_>, server: &Server) -> Step {
     judge(browser, server, VIEWS.iter(), Some("de"))
 }
@@ -134,14 +135,15 @@ fn in_main_views(browser: &Browser<'_>, server: &Server) -> Step {
     judge(browser, server, views, None)
 }
 
-/// Looks at each view, in light and dark, and collects what is wrong.
+/// Audits each view in the light and dark themes, and fails with all findings.
 fn judge<'a>(
     browser: &Browser<'_>,
     server: &Server,
     views: impl Iterator<Item = &'a View>,
     language: Option<&str>,
 ) -> Step {
-    // Names and roles are the same in every browser; colours are looked at in all.
+    // Names and roles are the same in every browser, so only Chromium checks them. Colors are
+    // checked everywhere.
     let light = (browser.kind() != Kind::Chromium).then_some("light");
     let mut found = Vec::new();
     for view in views {
@@ -161,7 +163,7 @@ fn judge<'a>(
         }
         let said = said.iter().flat_map(texts);
         found.extend(said.map(|text| format!("{}: {text}", view.name)));
-        // The guard stands after a panic, which the console tells.
+        // Discard console errors, because the crash screen's view causes a deliberate panic.
         browser.errors()?;
     }
     none(&found)
@@ -179,22 +181,22 @@ fn contrast(browser: &Browser<'_>, _: &Server) -> Step {
     none(&found)
 }
 
-/// Goes through the page with Tab alone, until the focus leaves it.
+/// Presses Tab until focus leaves the page, and checks that every control was reached.
 fn tab(browser: &Browser<'_>, _: &Server) -> Step {
     let script = include_str!("../scripts/focus.js");
     let all = texts(&browser.run(script)?["all"]);
     check("more than 20 controls are found", all.len() > 20)?;
     let mut reached = Vec::new();
     let mut found = Vec::new();
-    // Some browsers stop at whatever scrolls, too.
+    // Some browsers also stop at scrollable containers.
     for _ in 0..2 * all.len() {
         browser.press(&["Tab"])?;
         let now = browser.run(script)?;
         let Some(at) = now["at"].as_str() else {
             break;
         };
-        // Nothing is seen to have the focus in a window that has none itself, and no
-        // window has it on WebKit's screen.
+        // An unfocused window shows no focus ring, and no window has focus on WebKit's virtual
+        // display.
         if now["seen"] != true && browser.kind() != Kind::Webkit {
             found.push(format!("{at}: no visible focus indicator"));
         }
@@ -272,7 +274,7 @@ fn language(browser: &Browser<'_>, _: &Server) -> Step {
     Ok(())
 }
 
-/// As it comes out of a printer: in light colours, without what paper cannot do.
+/// The printed page uses light colors, fits on one sheet and keeps the cluster and caption.
 fn paper(browser: &Browser<'_>, _: &Server) -> Step {
     let pdf = browser.print()?;
     check(

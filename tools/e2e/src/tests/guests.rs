@@ -34,7 +34,7 @@ pub(super) const TESTS: &[Test] = &[
     },
 ];
 
-/// Puts these elements into the page, and nothing else.
+/// Replaces the page's body with the given HTML.
 fn page(browser: &Browser<'_>, elements: &str) -> Step {
     let script = format!(
         "window.all = () => [...document.querySelectorAll('raft-playground')]; document.body.innerHTML = {}",
@@ -120,7 +120,8 @@ fn six(browser: &Browser<'_>, _: &Server) -> Step {
 
 const LIVES: &str = "const it = document.querySelector('#own'); return !!it && customElements.whenDefined('raft-playground').then(() => it.state()).then(it => it.servers.length === 3)";
 
-/// Opens the page once more, in a frame of its own.
+/// Loads the host page again in an iframe and waits for its player. `sandbox` is a script that may
+/// configure the iframe.
 fn in_a_frame(browser: &Browser<'_>, sandbox: &str) -> Step {
     browser.run(&format!("const it = document.createElement('iframe'); it.id = 'frame'; {sandbox} it.src = 'host.html'; document.body.prepend(it); return new Promise(done => {{ it.onload = done; }})"))?;
     browser.frame(Some("#frame"))?;
@@ -132,8 +133,8 @@ fn boxed(browser: &Browser<'_>, _: &Server) -> Step {
     in_a_frame(browser, "it.sandbox = 'allow-scripts';")
 }
 
-/// Where only what is isolated may be shown: in the page, and in a frame of it. A second
-/// version of the script changes nothing.
+/// The player works on a cross-origin isolated page and in an iframe of it. Loading a second copy
+/// of the script has no effect.
 fn strict(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("const it = document.createElement('script'); it.type = 'module'; it.src = 'raft-playground.js?other'; document.head.append(it); return new Promise(done => { it.onload = done; })")?;
     browser.wait("a player", LIVES)?;

@@ -1,4 +1,4 @@
-//! The laboratories: questions about the reader's own cluster, and what is measured.
+//! Tests the labs, which analyze and benchmark the user's cluster.
 
 use serde_json::json;
 
@@ -67,13 +67,14 @@ fn says(browser: &Browser<'_>, text: &str) -> Step {
     browser.wait(text, &said).map(drop)
 }
 
-/// Asks another question.
+/// Selects a lab from the menu of questions.
 fn ask(browser: &Browser<'_>, question: &str) -> Step {
     browser.click("[data-menu=questions] summary")?;
     browser.click(&format!("[data-does='{question}']"))
 }
 
-/// Notes every place that the controls of a room have from now on, for [`controls_stayed`].
+/// Starts recording every vertical position of a lab's controls, for
+/// [`check_controls_did_not_move`].
 fn watch_controls(browser: &Browser<'_>, room: &str) -> Step {
     let watch = format!(
         "window.places = new Set(); new MutationObserver(() => {{ const it = document.querySelector('.{room} > .lab'); if (it) places.add(it.offsetTop) }}).observe(document.body, {{ subtree: true, childList: true, characterData: true }})"
@@ -81,7 +82,8 @@ fn watch_controls(browser: &Browser<'_>, room: &str) -> Step {
     browser.run(&watch).map(drop)
 }
 
-/// Results arrive at any moment: they must not push another button under the reader's pointer.
+/// Checks for layout shifts. Results arrive asynchronously and must not move a different button
+/// under the pointer.
 fn controls_stayed(browser: &Browser<'_>) -> Step {
     let places = browser.run("return [...places]")?;
     let is_one = places.as_array().is_some_and(|places| places.len() == 1);
@@ -92,7 +94,7 @@ fn plan(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("raftworks.pause(); raftworks.open('servers 5\\nmembers 1 2 3\\n'); raftworks.seekTime(2000000)")?;
     browser.click("[data-room=labs]")?;
     says(browser, "Any one of three may fail.")?;
-    // Who is here for the first time guesses, and then there is a number, and advice.
+    // A first-time user must guess before the lab shows the result and its advice.
     browser.click("[data-guess='4']")?;
     let works =
         "return document.querySelector('[data-part=advice]')?.innerText.includes('works 99.999')";
@@ -155,7 +157,8 @@ fn how_many(browser: &Browser<'_>, _: &Server) -> Step {
     says("Two are off. Now each of the others is needed.")
 }
 
-/// What the reader plays is measured: as it stands, with other settings, until it is too much.
+/// Benchmarks the user's scenario with its baseline and alternative settings, then applies the best
+/// ones.
 fn how_fast(browser: &Browser<'_>, _: &Server) -> Step {
     let own = "servers 3\\nuntil 1s\\nlatency 5ms\\ndisk 1ms\\n";
     browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
@@ -192,7 +195,8 @@ fn how_long(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-room=labs]")?;
     watch_controls(browser, "elections")?;
     ask(browser, "How long without a leader?")?;
-    // A thousand crashes of the paper's cluster, then of one in which chance hardly helps.
+    // Simulate 1,000 leader crashes with the paper's timeouts, and later with a narrow timeout
+    // range.
     let half = "const it = /within ([\\d.]+) (m?s)/.exec(document.querySelector('.say')?.innerText.replace(/\\s+/g, ' ')); const runs = document.querySelector('.where > span').innerText.startsWith('1000 '); return runs && it && (it[2] === 's' ? 1000 : 1) * it[1]";
     let wide = browser.wait("all crashes", half)?;
     let wide = wide.as_f64().unwrap_or_default();
@@ -202,7 +206,7 @@ fn how_long(browser: &Browser<'_>, _: &Server) -> Step {
         browser.wait("so many curves", &shown).map(drop)
     };
     curves(3)?;
-    // What is there now stays beside what comes next.
+    // Keep the current curve for comparison with the next one.
     browser.click("[data-does=compare]")?;
     curves(2)?;
     browser.run("const it = document.querySelectorAll('.knob input')[1]; it.value = 1; it.dispatchEvent(new Event('input', { bubbles: true }))")?;
@@ -228,7 +232,8 @@ fn how_long(browser: &Browser<'_>, _: &Server) -> Step {
     browser.wait("what changed", told).map(drop)
 }
 
-/// The reader's cluster gets timeouts that suit it, or what they say of theirs.
+/// The lab recommends timeouts for the user's cluster, or for a round-trip time that the user
+/// enters.
 fn which_timeouts(browser: &Browser<'_>, _: &Server) -> Step {
     let own = "servers 3\\nlatency 5ms\\nheartbeat 50ms\\nelection-timeout 80ms..120ms\\n";
     browser.run(&format!("raftworks.pause(); raftworks.open('{own}')"))?;
@@ -257,7 +262,7 @@ fn which_timeouts(browser: &Browser<'_>, _: &Server) -> Step {
     done(browser, &format!("election-timeout {shortest}ms.."))
 }
 
-/// The first lines of the figure are judged while the others are measured.
+/// The first rows of Figure 16 get a verdict while the others are still being measured.
 fn figure(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-room=labs]")?;
     ask(browser, "How long without a leader?")?;
@@ -271,8 +276,8 @@ fn figure(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-does=stop]").map(drop)
 }
 
-/// Whoever gets the link sees the same experiment, and whoever watches one of its crashes comes
-/// back to it.
+/// A share link restores the experiment, and so does navigating back after watching one of its
+/// crashes.
 fn found_again(browser: &Browser<'_>, _: &Server) -> Step {
     let half = "return /(\\d+) ms/.exec(document.querySelector('.say')?.innerText)?.[1]";
     browser.click("[data-room=labs]")?;
@@ -288,7 +293,7 @@ fn found_again(browser: &Browser<'_>, _: &Server) -> Step {
     browser.go(link.as_str().unwrap_or_default())?;
     browser.wait("the same experiment", quick)?;
     equal("what came out", browser.run(half)?, before.clone())?;
-    // The longest crash, from where the leader is gone.
+    // Open the slowest failover, starting at the leader's crash.
     browser.run("document.querySelector('.mark:last-child').dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))")?;
     browser.wait("the cluster", "return !!document.querySelector('.explore [data-key=server-1]') && !raftworks.state().servers[0].up && !raftworks.state().playing")?;
     browser.wait(
@@ -298,13 +303,13 @@ fn found_again(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("history.back()")?;
     browser.wait("the experiment, again", quick)?;
     equal("what came out", browser.run(half)?, before)?;
-    // What cannot be measured is told, and the room is there as ever.
+    // An invalid setting in the URL shows a notice and leaves the lab usable.
     browser.run("location.hash = 'v=2&scenario=votes&room=elections&ask=disk+1min'")?;
     browser.wait("why not", "return !!document.querySelector('.mark') && document.querySelector('[data-part=notice]')?.innerText.includes('1min')").map(drop)
 }
 
-/// An account in two worlds: overdrawn in one of them. Whoever mends the network in time finds
-/// it right in both, and whoever leaves finds their own cluster again.
+/// The bank account is overdrawn with CRDTs but not with Raft. Healing the partition early keeps it
+/// correct in both, and leaving the lab restores the user's cluster.
 fn worlds(browser: &Browser<'_>, server: &Server) -> Step {
     browser
         .run("raftworks.pause(); raftworks.open('servers 3\\n'); raftworks.seekTime(2000000)")?;
@@ -335,7 +340,7 @@ fn worlds(browser: &Browser<'_>, server: &Server) -> Step {
     at(5_900)?;
     ends("20 €", "20 €")?;
     says(browser, "Mended in time.")?;
-    // Once more, and nobody mends it.
+    // Run again without healing the partition.
     browser.click("[data-does=next-application]")?;
     at(5_900)?;
     ends("20 €", "\u{2212}60 €")?;
@@ -344,12 +349,12 @@ fn worlds(browser: &Browser<'_>, server: &Server) -> Step {
     browser.click("[data-room=explore]")?;
     let own = "return !raftworks.link().includes('application')";
     browser.wait("the reader's own cluster", own)?;
-    // It stays, too, for whoever comes back by the address.
+    // The user's cluster is also kept when the lab is opened through the URL.
     browser.run(&format!("location.hash = {shared}"))?;
     says(browser, "The servers agree again, and 60 € are missing.")?;
     browser.click("[data-room=explore]")?;
     browser.wait("the reader's own cluster again", own)?;
-    // Whoever follows the link, or embeds it, sees both worlds of the same run.
+    // The share link and the embed both show the comparison for the same run.
     for page in ["index.html#room=worlds&", "embed.html?autoplay=0#"] {
         browser.go("about:blank")?;
         browser.go(&server.url(&[page, shared.as_str().unwrap_or_default()].concat()))?;
@@ -381,7 +386,7 @@ fn threats(browser: &Browser<'_>, _: &Server) -> Step {
     let signed = "return document.querySelectorAll('.proof blockquote').length === 2";
     browser.wait("two signed messages", signed)?;
     let harm = "return document.body.innerText.includes('Election Safety is violated')";
-    // On the reader's own cluster, which has two leaders a moment later, and on another one.
+    // Run the attack on the user's cluster and on the built-in one. Both end up with two leaders.
     for (play, until_us) in [("play-attack-here", 3_000_000), ("play-attack", 1_000_000)] {
         browser
             .run("raftworks.open('servers 5'); raftworks.pause(); raftworks.seekTime(2000000)")?;
@@ -393,7 +398,7 @@ fn threats(browser: &Browser<'_>, _: &Server) -> Step {
         ))?;
         browser.wait("two leaders", harm)?;
     }
-    // The question is found again where it was.
+    // The lab remembers the selected attack.
     browser.click("[data-room=labs]")?;
     ask(browser, "Who can harm it?")?;
     outcome("caught")

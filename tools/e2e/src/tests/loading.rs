@@ -70,7 +70,7 @@ const fn network(
 
 const DIALOG_IS_OPEN: &str = "return document.querySelector('[data-part=dialog]')?.open === true";
 
-/// Whether a file with this in its name has been downloaded.
+/// Returns whether a resource whose URL contains `name` has been downloaded.
 fn is_loaded(browser: &Browser<'_>, name: &str) -> Step<bool> {
     let script = "return performance.getEntriesByType('resource').some(it => it.name.includes(arguments[0]))";
     Ok(browser.run_with(script, &json!([name]))? == true)
@@ -86,7 +86,7 @@ fn wait_for(browser: &Browser<'_>, selector: &str) -> Step {
     browser.wait(selector, &script).map(drop)
 }
 
-/// Fails all requests that match these patterns, also if the service worker has the files.
+/// Blocks all requests that match these patterns, even if the service worker has cached the files.
 fn block(browser: &Browser<'_>, patterns: &[&str]) -> Step {
     browser.delay_files(0, true)?;
     let urls = json!({ "urls": patterns });

@@ -1,5 +1,5 @@
-//! Without a connection: the page runs after the first visit, takes a new version
-//! at the next one, and embeds are left alone.
+//! Tests the service worker: the playground runs offline after the first visit, updates on the next
+//! visit, and does not cache embeds.
 
 use std::path::{Path, PathBuf};
 
@@ -17,7 +17,7 @@ pub(super) const TESTS: &[Test] = &[
     test("an_embed_bypasses_the_service_worker", "index.html", embed),
 ];
 
-/// A copy of the built page that may be changed, removed in the end.
+/// A temporary, writable copy of the built playground, removed on drop.
 struct Copy(PathBuf);
 
 impl Copy {
@@ -27,7 +27,7 @@ impl Copy {
         let made = std::fs::create_dir_all(&copy.0);
         made.map_err(|error| error.to_string())?;
         let files = std::fs::read_dir(folder).map_err(|error| error.to_string())?;
-        // The book, in a folder of its own, is no part of the page.
+        // Skip subdirectories such as the book, which is not part of the playground.
         for file in files.flatten().filter(|file| file.path().is_file()) {
             let to = copy.0.join(file.file_name());
             std::fs::copy(file.path(), to).map_err(|error| error.to_string())?;
@@ -35,7 +35,7 @@ impl Copy {
         Ok(copy)
     }
 
-    /// Replaces a text in a file, where it must be.
+    /// Replaces the first occurrence of `old` in a file, and fails if there is none.
     fn replace(&self, file: &str, old: &str, new: &str) -> Step {
         let file = self.0.join(file);
         let text = std::fs::read_to_string(&file).map_err(|error| error.to_string())?;
@@ -51,8 +51,8 @@ impl Drop for Copy {
     }
 }
 
-/// Opens the page anew. WebKit's driver may answer before the last one is gone, which must not
-/// be taken for the new one.
+/// Loads a URL from a blank page. WebKit's driver may return before the previous page has unloaded,
+/// which could then be mistaken for the new one.
 fn visit(browser: &Browser<'_>, address: &str) -> Step {
     browser.go("about:blank")?;
     browser.wait("a blank page", "return typeof raftworks === 'undefined'")?;
@@ -60,8 +60,8 @@ fn visit(browser: &Browser<'_>, address: &str) -> Step {
     browser.wait_ready()
 }
 
-/// Waits until the worker stands by. Chromium looks for newer ones only when it has
-/// nothing better to do, and a page that plays on a busy machine is better.
+/// Waits until the service worker is active. Pauses playback first, because Chromium checks for
+/// updates only when idle.
 fn wait_kept(browser: &Browser<'_>) -> Step {
     browser.run("raftworks.pause()")?;
     browser
@@ -99,7 +99,7 @@ fn offline(browser: &Browser<'_>, server: &Server) -> Step {
     browser.wait("the help", "return document.querySelector('dialog')?.open")?;
     let book = browser.run("return fetch('book/index.html').then(() => true, () => false)")?;
     equal("the book is available", book, false.into())?;
-    // The witness of the test, and what was never kept, could not be loaded.
+    // Discard the errors for the test's error recorder and other uncached files.
     browser.errors().map(drop)
 }
 
@@ -122,7 +122,7 @@ fn update(browser: &Browser<'_>, server: &Server) -> Step {
         "const VERSION = \"",
         "const VERSION = \"newer",
     )?;
-    // This visit still sees the version that was kept, and fetches the new one.
+    // This visit still gets the cached version, and downloads the new one.
     visit(browser, &own.url("index.html"))?;
     browser.run("raftworks.pause()")?;
     let is_newer = "return 'newer' in document.getElementById('app').dataset";
@@ -147,7 +147,7 @@ fn update(browser: &Browser<'_>, server: &Server) -> Step {
 }
 
 fn embed(browser: &Browser<'_>, server: &Server) -> Step {
-    // A place of its own, where nobody has been.
+    // A new server has a new origin, with no service worker or cache.
     let own = Server::start(server.folder())?;
     let address = own.url("embed.html?scenario=clean-election&autoplay=0");
     visit(browser, &address)?;
@@ -157,7 +157,7 @@ fn embed(browser: &Browser<'_>, server: &Server) -> Step {
         browser.run(kept)?,
         serde_json::json!([0, 0]),
     )?;
-    // Where the page has been visited, its worker does not answer for the embed.
+    // Even after the playground has installed its service worker, the embed must bypass it.
     visit(browser, &own.url("index.html"))?;
     wait_kept(browser)?;
     browser.run("return caches.keys().then(async names => { const cache = await caches.open(names[0]); await cache.put('style.css', new Response('body { display: none }', { headers: { 'Content-Type': 'text/css' } })); })")?;

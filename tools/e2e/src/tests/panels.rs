@@ -1,5 +1,5 @@
-//! Reading and changing the run beside the picture: events and their search, what comes
-//! next, the sequence, two branches, and the forms.
+//! Tests the side panels: event list and search, upcoming events, sequence diagram, branch
+//! comparison and forms.
 
 use serde_json::{Value, json};
 
@@ -82,7 +82,7 @@ pub(super) const TESTS: &[Test] = &[
     )),
 ];
 
-/// Opens a text at this time, in *Explore*.
+/// Opens a scenario in the Explore tab, paused at `ms` milliseconds.
 fn open(browser: &Browser<'_>, text: &str, ms: u32) -> Step {
     browser.run(&format!(
         "raftworks.open({text:?}); raftworks.pause(); raftworks.seekTime({ms}000)"
@@ -90,7 +90,7 @@ fn open(browser: &Browser<'_>, text: &str, ms: u32) -> Step {
     browser.settle()
 }
 
-/// Types into a field as a reader does, and leaves it.
+/// Sets a field's value and dispatches `input` and `change` events.
 fn set(browser: &Browser<'_>, selector: &str, value: &str) -> Step {
     browser.wait(
         selector,
@@ -102,7 +102,7 @@ fn set(browser: &Browser<'_>, selector: &str, value: &str) -> Step {
     browser.settle()
 }
 
-/// Waits until a part of the page says this.
+/// Waits until an element that matches `selector` contains `text`.
 fn says(browser: &Browser<'_>, selector: &str, text: &str) -> Step {
     let script = format!(
         "return [...document.querySelectorAll({selector:?})].some(it => it.innerText.includes({text:?}))"
@@ -110,7 +110,7 @@ fn says(browser: &Browser<'_>, selector: &str, text: &str) -> Step {
     browser.wait(text, &script).map(drop)
 }
 
-/// Waits until the run has this action, as links write it.
+/// Waits until the run's share link contains the action.
 pub(super) fn done(browser: &Browser<'_>, action: &str) -> Step {
     let script = format!(
         "return new URLSearchParams(raftworks.link().split('#')[1]).getAll('do').some(it => it.includes({action:?}))"
@@ -120,7 +120,7 @@ pub(super) fn done(browser: &Browser<'_>, action: &str) -> Step {
 
 fn events(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-tab=events]")?;
-    // The list follows the playhead, and says what the large sentence says.
+    // The list follows the playhead, and its current row matches the caption.
     let same = "const row = document.querySelector('[data-part=events] .now'); return row && +row.dataset.event + 1 === raftworks.state().event && row.querySelector('.event-says').innerText === document.querySelector('.say').innerText";
     browser.wait("the row at the playhead", same)?;
     browser.run("raftworks.seekTime(600000)")?;
@@ -140,7 +140,7 @@ fn events(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("raftworks.seek(0)")?;
     browser.click("[data-action=match-next]")?;
     browser.wait("the first leader", "return raftworks.state().event > 0 && document.querySelector('.say').innerText.includes('leads')")?;
-    // What was looked for is remembered while the page lives.
+    // The query survives switching tabs.
     browser.click("[data-tab=logs]")?;
     browser.click("[data-tab=events]")?;
     let line = browser.wait(
@@ -150,7 +150,7 @@ fn events(browser: &Browser<'_>, _: &Server) -> Step {
     equal("the restored search query", line, json!("kind:leader"))
 }
 
-/// A hundred thousand events and more: only those in sight are there, and no search blocks.
+/// With 300,000 events, only the visible rows are rendered and searching does not block the UI.
 fn long_search(browser: &Browser<'_>, _: &Server) -> Step {
     browser.run("raftworks.open('servers 5\\nclient pause 0ms\\n'); raftworks.pause(); raftworks.seek(300000)")?;
     browser.click("[data-tab=events]")?;
@@ -166,7 +166,7 @@ fn long_search(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-action=search-stop]")?;
     browser.click("[data-action=search-go-on]")?;
     says(browser, ".search-status", "0 events found")?;
-    // An empty list says what can be done.
+    // An empty result suggests what to try.
     says(
         browser,
         "[data-part=nothing-found]",
@@ -178,7 +178,7 @@ fn coming(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-tab=next]")?;
     browser.wait("two messages in flight", "if (document.querySelectorAll('[data-part=coming] [data-next=message]').length < 2) { raftworks.step(1); return false; } return true")?;
     browser.settle()?;
-    // Deliver the last one now: it comes first.
+    // Delivering the last message now moves it to the top of the list.
     let last = "const rows = [...document.querySelectorAll('[data-part=coming] [data-next=message]')]; const it = rows.at(-1); it.querySelector('[data-action=next-now]').id = 'chosen'; return it.querySelector('.next-says').innerText.replace(/:[^:]*$/, '')";
     let text = browser.run(last)?;
     browser.click("#chosen")?;
@@ -209,7 +209,7 @@ fn pointed(browser: &Browser<'_>, _: &Server) -> Step {
         browser.run(lit)?,
         json!(["server-4"]),
     )?;
-    // The focus points, too, and the logs follow.
+    // Keyboard focus highlights like hovering does, including in the logs.
     browser.hover_at(5.0, 5.0)?;
     browser.run("document.querySelector('[data-key=server-2]').focus()")?;
     browser.settle()?;
@@ -219,7 +219,7 @@ fn pointed(browser: &Browser<'_>, _: &Server) -> Step {
 
 const CANVAS: &str = "[data-part=diagram] canvas";
 
-/// Does something, and checks that the sequence is drawn anew.
+/// Performs an action and checks that it redraws the sequence diagram.
 fn redraws(browser: &Browser<'_>, what: &str, act: impl Fn() -> Step) -> Step {
     let pixels = format!("return document.querySelector('{CANVAS}').toDataURL()");
     browser.settle()?;
@@ -255,7 +255,7 @@ fn sequence(browser: &Browser<'_>, _: &Server) -> Step {
         &browser.state()?["event"],
         &event,
     )?;
-    // The wheel belongs to the page, with Ctrl to the diagram.
+    // The wheel scrolls the page; Ctrl+wheel goes to the diagram.
     let wheel = format!(
         "const turn = ctrlKey => document.querySelector('{CANVAS}').dispatchEvent(new WheelEvent('wheel', {{ bubbles: true, cancelable: true, ctrlKey, deltaY: -240 }})); return [turn(false), turn(true)]"
     );
@@ -271,7 +271,7 @@ fn sequence(browser: &Browser<'_>, _: &Server) -> Step {
         "the playhead to move",
         &format!("return raftworks.state().event !== {event}"),
     )?;
-    // What is selected here is selected everywhere.
+    // The selection is shared with the other views.
     browser.click("[data-lane='1']")?;
     says(browser, "[data-part=about]", "Server 2")?;
     browser.run("window.saved = []; const make = URL.createObjectURL; URL.createObjectURL = blob => { window.saved.push(blob); return make.call(URL, blob); }")?;
@@ -320,7 +320,7 @@ fn compared(browser: &Browser<'_>, _: &Server) -> Step {
         "the playhead to move to the first difference",
         "const s = raftworks.state(); return s.time_us < 500000 && s.event > 0",
     )?;
-    // One clock.
+    // Both branches play on the same clock.
     browser.run("raftworks.speed(0.5); raftworks.play()")?;
     browser.wait(
         "playback to advance",
@@ -394,7 +394,7 @@ fn options(browser: &Browser<'_>, _: &Server) -> Step {
     browser.press(&["o"])?;
     browser.click("[data-setting=pre-vote]")?;
     done(browser, "switch pre-vote on")?;
-    // What cannot be read is told beside the field, and nothing changes.
+    // An invalid value shows an error next to the field and changes nothing.
     let events = browser.state()?["events"].clone();
     set(browser, "[data-setting=lease]", "drif 1%")?;
     says(browser, ".facts", "did you mean \u{201c}drift\u{201d}?")?;
@@ -405,7 +405,7 @@ fn options(browser: &Browser<'_>, _: &Server) -> Step {
         "[data-part=timer-warning]",
         "Fewer than two heartbeats",
     )?;
-    // What is tried from the start is shown beside this run.
+    // An option that is applied from the start opens a second run for comparison.
     browser.click("[data-action=switch-beside]")?;
     browser.click("[data-setting=check-quorum]")?;
     let both = "return !!document.querySelector('[data-part=compare] .differences')";
@@ -456,8 +456,8 @@ fn verdicts(browser: &Browser<'_>, _: &Server) -> Step {
     equal("playing", kept, Value::Bool(false))
 }
 
-/// Servers are taken off in thought, and then really.
-/// A crash that would stop everything is not done at once: the safe way is offered first.
+/// A crash that would make the cluster unavailable asks for confirmation and offers a safe
+/// alternative.
 fn gate(browser: &Browser<'_>, _: &Server) -> Step {
     open(browser, "servers 5\nat 1s crash 4\nat 1s crash 5\n", 2_000)?;
     let up = "return raftworks.state().servers.filter(server => server.up).length";
@@ -479,7 +479,7 @@ fn gate(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-part=verbs] button")?;
     browser.click("[data-does=safe-first]")?;
     browser.wait("a server to restart", &format!("{up} === 4"))?;
-    // Now one may fail: nothing is asked.
+    // The cluster now tolerates one failure, so no confirmation is needed.
     browser.click("[data-key=server-3] .body")?;
     browser.click("[data-part=verbs] button")?;
     browser
@@ -487,7 +487,7 @@ fn gate(browser: &Browser<'_>, _: &Server) -> Step {
         .map(drop)
 }
 
-/// The same run fails without the rule, and holds with it.
+/// The same run violates a property with the rule disabled and passes with it enabled.
 fn rule(browser: &Browser<'_>, _: &Server) -> Step {
     let there = |part: &str| {
         let there = format!("return !!document.querySelector('[data-part={part}]')");
@@ -496,14 +496,14 @@ fn rule(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-room=break-it]")?;
     browser.click("[data-rule=one-vote]")?;
     there("broken")?;
-    // Workers search the reader's own cluster meanwhile.
+    // Meanwhile, web workers fuzz the user's own cluster.
     says(browser, ".words", "See it in your own cluster")?;
     browser.click("[data-does=another-way]")?;
     let found = "return document.body.innerText.includes('Found in your own cluster')";
     browser.wait("a counterexample in the user's cluster", found)?;
     browser.click("[data-does=put-back]")?;
     there("with-the-rule")?;
-    // Without the rule, two servers lead by then.
+    // With the rule disabled, there would be two leaders by this time.
     browser.run("raftworks.seekTime(40000)")?;
     browser.settle()?;
     let harm =

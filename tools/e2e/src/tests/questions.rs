@@ -1,4 +1,5 @@
-//! Questions: time stops, the reader predicts, and sees what was right.
+//! Tests quiz questions, which pause playback until the user answers and then reveal the correct
+//! choice.
 
 use serde_json::json;
 
@@ -26,7 +27,7 @@ pub(super) const TESTS: &[Test] = &[
 
 const TEXT: &str = "servers 3\\nuntil 3s\\nwhen leader name leader as old\\nthen after 100ms ask \"Will it lead?\" wrong \"For ever\" right \"Until it crashes\" because \"Leaders lead while they live.\"\\nthen after 100ms crash old\\nthen after 300ms say \"It crashed.\"\\n";
 
-/// Opens it and plays to the question.
+/// Opens the scenario and plays until the question appears.
 fn play(browser: &Browser<'_>) -> Step {
     browser.run(&format!(
         "raftworks.open('{TEXT}'); raftworks.speed(1); raftworks.play()"
@@ -65,7 +66,7 @@ fn by_mouse(browser: &Browser<'_>, _: &Server) -> Step {
     )?;
     browser.click("[data-action=go-on]")?;
     browser.wait("playback to continue", "return raftworks.state().caption === 'It crashed.' && !document.querySelector('[data-part=question]')")?;
-    // The same events, whether somebody answered or not.
+    // Answering does not affect the simulation.
     browser.run("raftworks.pause(); raftworks.seekTime(3000000)")?;
     let digest = browser.run("return raftworks.digest()")?;
     browser.run(&format!(

@@ -1,4 +1,4 @@
-//! Links show the same cluster at the same moment, anywhere.
+//! Tests that share links restore the same cluster at the same position.
 
 use serde_json::Value;
 
@@ -62,7 +62,7 @@ fn link(browser: &Browser<'_>, server: &Server) -> Step {
     let frame = "const code = document.querySelector('[data-part=frame-code]').value; const it = new DOMParser().parseFromString(code, 'text/html'); return it.querySelector('iframe').src";
     let frame = browser.run(frame)?;
     let frame = frame.as_str().unwrap_or_default().to_owned();
-    // Elsewhere: another folder of another tab.
+    // The link also works in an embed and when the site is served from a subdirectory.
     let fragment = link
         .split_once('#')
         .map(|(_, fragment)| fragment)
@@ -128,7 +128,7 @@ fn bad_link(browser: &Browser<'_>, _: &Server) -> Step {
         .map(drop)
 }
 
-/// A room is shown around the cluster that newcomers see, or the one that is there.
+/// A link that names only a tab opens it with the default cluster, or keeps the current one.
 fn room(browser: &Browser<'_>, _: &Server) -> Step {
     let quorums = "return !!document.querySelector('[data-part=lab] .outages li')";
     browser.wait("the lab", quorums)?;

@@ -1,5 +1,5 @@
-//! The page lives: it runs, tells what happens as fast as one reads, moves in time, and
-//! rests.
+//! Tests playback: the first screen, caption pacing, stepping and scrubbing, undo, idling and
+//! reduced motion.
 
 use serde_json::json;
 
@@ -47,7 +47,7 @@ pub(super) const TESTS: &[Test] = &[
     },
 ];
 
-/// The most controls that a newcomer meets beside the cluster.
+/// Maximum number of controls visible on the first screen.
 const MOST_CONTROLS: u64 = 16;
 
 fn first(browser: &Browser<'_>, _: &Server) -> Step {
@@ -69,8 +69,8 @@ fn first(browser: &Browser<'_>, _: &Server) -> Step {
     )
 }
 
-/// Plays from the beginning, and notes how long each sentence of the chapter stands, until
-/// the reader is asked to do something.
+/// Script that plays from the start until playback pauses for user input, and returns how long each
+/// caption was shown.
 const STOOD: &str = "
 const stood = []; let [said, since] = ['', 0];
 raftworks.seek(0); raftworks.play();
@@ -110,7 +110,7 @@ fn moves(browser: &Browser<'_>, _: &Server) -> Step {
     browser.click("[data-does=back]")?;
     browser.wait("the previous event", &is_at(event))?;
     equal("digest", browser.run("return raftworks.digest()")?, digest)?;
-    // The bar scrubs live.
+    // Dragging on the timeline seeks.
     let (x, y) = browser.middle("[data-part=bar]")?;
     let place = browser.run("const bar = document.querySelector('[data-part=bar]'); return [bar.getBoundingClientRect().width, Number(bar.getAttribute('aria-valuemax'))]")?;
     let number = |n: usize| place[n].as_f64().unwrap_or_default();
@@ -121,7 +121,7 @@ fn moves(browser: &Browser<'_>, _: &Server) -> Step {
         number(1) * 0.02
     );
     browser.wait("the playhead to reach 10% of the timeline", &near)?;
-    // A name on it is an event.
+    // Clicking a label on the timeline seeks to its event.
     let named = "const b = [...document.querySelectorAll('.bar .beat-n')].find(b => b.textContent === 'crash'); const r = b.getBoundingClientRect(); return [r.left + r.width / 2, r.top + r.height / 2]";
     let named = browser.wait("the crash marker on the timeline", named)?;
     let at = |n: usize| named[n].as_f64().unwrap_or_default();
@@ -174,7 +174,8 @@ fn folder(browser: &Browser<'_>, _: &Server) -> Step {
     )
 }
 
-/// Nothing starts by itself, and between two moments of one flight a message stands still.
+/// With reduced motion, playback does not start automatically and messages in flight are not
+/// animated.
 fn calm(browser: &Browser<'_>, _: &Server) -> Step {
     equal("playing", &browser.state()?["playing"], &json!(false))?;
     browser.click("[data-room=explore]")?;

@@ -1,5 +1,5 @@
-//! Traces in the page: a run is saved and opened again, what differs is found, a trace
-//! of another program is walked through, and what is none is refused.
+//! Tests the playground's trace dialog: export and import, replay mismatches, third-party traces
+//! and invalid input.
 
 use serde_json::json;
 
@@ -50,7 +50,7 @@ pub(super) const TESTS: &[Test] = &[
     },
 ];
 
-/// Two leaders of one term, by name, and an entry of which no term is known.
+/// A trace with named servers, two leaders in term 1, and log entries whose terms are unknown.
 const TWO_LEADERS: &str = r#"{"server": "anna", "started": true, "role": "follower", "term": 0, "log": {"from": 1, "terms": []}, "commit_index": 0}
 {"server": "anna", "role": "candidate", "term": 1, "voted_for": "anna"}
 {"server": "bert", "term": 1, "voted_for": "anna", "last_index": 3}
@@ -59,14 +59,14 @@ const TWO_LEADERS: &str = r#"{"server": "anna", "started": true, "role": "follow
 {"server": "anna", "commit_index": 1}
 "#;
 
-/// What `raftworks trace --format etcd-tla` writes, and etcd/raft itself.
+/// A trace in the format of etcd/raft, which `raftworks trace --format etcd-tla` also writes.
 const ETCD: &str = r#"{"tag":"trace","event":{"name":"InitState","nid":"1","state":{"term":0,"vote":"0","commit":0},"role":"StateFollower","log":0,"conf":[["1","2","3"],[]]}}
 {"tag":"trace","event":{"name":"BecomeCandidate","nid":"1","state":{"term":1,"vote":"1","commit":0},"role":"StateCandidate","log":0,"conf":[["1","2","3"],[]]}}
 {"tag":"trace","event":{"name":"SendRequestVoteRequest","nid":"1","state":{"term":1,"vote":"1","commit":0},"role":"StateCandidate","log":0,"msg":{"type":"MsgVote","term":1,"from":"1","to":"2"}}}
 {"tag":"trace","event":{"name":"BecomeLeader","nid":"1","state":{"term":1,"vote":"1","commit":0},"role":"StateLeader","log":1,"conf":[["1","2","3"],[]]}}
 "#;
 
-/// Opens the dialog.
+/// Opens the trace dialog.
 fn open(browser: &Browser<'_>) -> Step {
     find(browser, "import export etcd")?;
     browser
@@ -77,7 +77,7 @@ fn open(browser: &Browser<'_>) -> Step {
         .map(drop)
 }
 
-/// Puts a text into the field, as if it were pasted, and reads it.
+/// Fills in the text field as if by pasting, and submits it.
 fn paste(browser: &Browser<'_>, text: &str) -> Step {
     browser.run_with(
         "const f = document.querySelector('[data-part=trace-text]'); f.value = arguments[0]; f.focus()",
@@ -87,14 +87,14 @@ fn paste(browser: &Browser<'_>, text: &str) -> Step {
     browser.press(&["Enter"])
 }
 
-/// Hands over a file, in another way than the driver's own.
+/// Selects a file with this content by script, without the driver's file upload.
 fn choose(browser: &Browser<'_>, text: &str) -> Step {
     browser
         .run_with("const t = new DataTransfer(); t.items.add(new File([arguments[0]], 'a.jsonl')); const i = document.querySelector('[data-part=trace-file]'); i.files = t.files; i.dispatchEvent(new Event('change', {bubbles: true}))", &json!([text]))
         .map(drop)
 }
 
-/// Saves the run by the editor's button. What would be downloaded is caught.
+/// Exports the run as a trace from the editor, and returns the intercepted download.
 fn saved(browser: &Browser<'_>) -> Step<String> {
     browser.run("window.savedText = null; const make = URL.createObjectURL; URL.createObjectURL = b => { b.text().then(t => { window.savedText = t; }); return make.call(URL, b); }; HTMLAnchorElement.prototype.click = function () { window.saved = this.download; }")?;
     browser.press(&["e"])?;
@@ -157,7 +157,7 @@ fn round_trip(browser: &Browser<'_>, _: &Server) -> Step {
     let held =
         browser.run("return document.querySelectorAll('[data-part=claims] .holds').length")?;
     check("the properties are checked", held.as_u64() > Some(5))?;
-    // Another one can be opened, and the link of the run is as of any other.
+    // Another trace can be opened afterwards.
     another(browser)
 }
 
@@ -188,7 +188,7 @@ fn differs(browser: &Browser<'_>, _: &Server) -> Step {
             "return !document.querySelector('dialog').open && raftworks.state().event === {odd}"
         ),
     )?;
-    // One that was cut off while it was written.
+    // A truncated trace is reported as such.
     let cut = text
         .trim_end()
         .rsplit_once('\n')
@@ -203,7 +203,7 @@ fn differs(browser: &Browser<'_>, _: &Server) -> Step {
         .map(drop)
 }
 
-/// Lets go of what was opened, for another one.
+/// Closes the current trace and waits for the form.
 fn another(browser: &Browser<'_>) -> Step {
     browser.click("[data-action=another-trace]")?;
     browser
@@ -214,7 +214,7 @@ fn another(browser: &Browser<'_>) -> Step {
         .map(drop)
 }
 
-/// Opens the dialog, in which something was opened before.
+/// Opens the trace dialog and closes the trace that it still shows.
 fn open_again(browser: &Browser<'_>) -> Step {
     open(browser)?;
     another(browser)
@@ -248,7 +248,7 @@ fn by_keyboard(browser: &Browser<'_>, _: &Server) -> Step {
         browser.run(rows)?,
         json!([["anna", "1", "L"], ["bert", "1", "L"]]),
     )?;
-    // Three entries of which nobody knows more, and one of term 1.
+    // One server has an entry from term 1; the other has three entries with unknown terms.
     let cells = "return [...document.querySelectorAll('[data-told]')].map(r => [...r.querySelectorAll('td')].slice(0, 3).map(c => c.innerText.trim()).join(''))";
     equal("the logs", browser.run(cells)?, json!(["1", "???"]))?;
     browser.press(&["Home"])?;
@@ -282,7 +282,7 @@ fn by_keyboard(browser: &Browser<'_>, _: &Server) -> Step {
         browser.run("return raftworks.digest()")?,
         digest,
     )?;
-    // It is still there after the dialog was closed.
+    // The trace survives closing the dialog.
     browser.press(&["Escape"])?;
     open(browser)?;
     browser
@@ -367,7 +367,7 @@ fn cancelled(browser: &Browser<'_>, _: &Server) -> Step {
         browser.run("return raftworks.digest()")?,
         digest,
     )?;
-    // More than can be shown is refused with what can do it.
+    // A trace with too many observations is rejected.
     choose(browser, &line.repeat(200_001))?;
     browser
         .wait("the size limit error", "return document.querySelector('[data-part=trace-error]')?.innerText.includes('more than 200000 observations')")
@@ -389,7 +389,7 @@ fn files(browser: &Browser<'_>, _: &Server) -> Step {
     let removed = std::fs::remove_file(&path);
     shown?;
     removed.map_err(|error| error.to_string())?;
-    // Dropped anywhere on the page.
+    // A file can be dropped anywhere on the page.
     browser.press(&["Escape"])?;
     browser.wait(
         "the dialog to close",

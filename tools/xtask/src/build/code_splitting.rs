@@ -24,7 +24,7 @@ const LOADER: &str = "__wasm_split.js";
 /// File name prefixes of the lazy modules.
 const LAZY: [&str; 2] = ["split_", "chunk_"];
 
-/// Path of the compiler's output.
+/// Returns the path of the unsplit module.
 fn whole() -> PathBuf {
     let name = format!("target/{}/page/{NAME}.wasm", tools::WASM);
     PathBuf::from(name)

@@ -1,5 +1,5 @@
-//! What the page keeps for visits without a connection: its files, with their
-//! hashes, are written into the service worker of the build.
+//! Writes the list of files to cache for offline use, with their integrity hashes, into the built
+//! service worker.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -9,7 +9,7 @@ use sha2::{Digest, Sha256};
 
 use crate::Outcome;
 
-/// The worker, and what is for somebody else's page.
+/// Files that are not cached: the service worker itself and those that only embeds use.
 const NOT_KEPT: [&str; 6] = [
     "offline.js",
     "embed.html",
@@ -19,8 +19,8 @@ const NOT_KEPT: [&str; 6] = [
     "raft-playground.js",
 ];
 
-/// Fills in the worker's version and files. The version follows from them all, and
-/// from the worker itself.
+/// Fills in the service worker's version and file list. The version is a hash of the cached files
+/// and of the worker itself.
 pub(crate) fn write(dist: &Path) -> Outcome {
     let worker = dist.join("offline.js");
     let fail = |error: std::io::Error| format!("{}: {error}", worker.display());
@@ -40,7 +40,8 @@ pub(crate) fn write(dist: &Path) -> Outcome {
         all.update(&name);
         all.update(&bytes);
         let hash = format!("sha256-{}", encoded(&Sha256::digest(&bytes)));
-        // Hosts may add to pages. The first one goes by the name of its folder.
+        // HTML files get no integrity hash, because web hosts may modify them. The index page is
+        // cached under its directory's URL.
         let (name, hash) = match name.strip_suffix(".html") {
             Some("index") => ("./".to_owned(), String::new()),
             Some(_) => (name, String::new()),

@@ -139,7 +139,7 @@ pub(crate) fn print() -> Outcome {
     within_limits
 }
 
-/// The core alone, with a driver that uses all of it.
+/// Prints the WebAssembly size of the core, linked with a driver that uses all of its features.
 fn core() -> Outcome {
     tools::rustup(
         "target",

@@ -73,7 +73,7 @@ fn trunk_watches_all_crates() -> Outcome {
     Ok(())
 }
 
-/// The benchmarks are a workspace of their own, which is compiled only to be run.
+/// Checks the formatting of `bench/`, which is a separate workspace.
 fn format_of_benchmarks() -> Outcome {
     let root = Path::new("tools/bench");
     let folders = std::fs::read_dir(root).map_err(|error| format!("tools/bench/: {error}"))?;
@@ -87,8 +87,8 @@ fn format_of_benchmarks() -> Outcome {
     Ok(())
 }
 
-/// The `rust-version` that we state is the highest that a dependency of what we
-/// ship or test asks for: not lower, which would be untrue, and not higher.
+/// Checks that our `rust-version` equals the highest one that any dependency requires. A lower one
+/// would be wrong, and a higher one needlessly strict.
 fn rust_version() -> Outcome {
     let packages = packages()?;
     let version_of = |package: &Value| package["rust_version"].as_str().map(parse_version);
@@ -121,7 +121,7 @@ fn rust_version() -> Outcome {
     ))
 }
 
-/// Ours, and all that they need, as cargo describes them.
+/// Returns Cargo's metadata for the workspace's packages and all their dependencies.
 fn packages() -> Result<Vec<Value>, String> {
     let mut metadata = cargo(&["metadata", "--format-version", "1"]);
     let text = output(&mut metadata).ok_or("cargo metadata failed; is Cargo.lock up to date?")?;

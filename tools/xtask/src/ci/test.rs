@@ -122,7 +122,7 @@ pub(crate) fn run(full: bool, only: Option<&str>, list: bool) -> Outcome {
     let if_full = |steps: &'static [Step]| if full { steps } else { &[] };
     let foreground = [BROWSER, if_full(FULL_BROWSER)].concat();
     let background = [WASM, if_full(FULL_BUILDS)].concat();
-    // Both sides need it, and only one rustup may install at a time.
+    // Install the target first: both lanes need it, and rustup cannot run concurrently.
     tools::rustup("target", tools::WASM, "needed to build the playground")?;
     let xtask = std::env::current_exe().map_err(|error| error.to_string())?;
     let failed = AtomicBool::new(false);
@@ -152,7 +152,8 @@ pub(crate) fn run(full: bool, only: Option<&str>, list: bool) -> Outcome {
     Ok(())
 }
 
-/// Takes a step in a process of its own, so that what it says stays in one piece.
+/// Runs a step in a child process and buffers its output, so that the lanes do not interleave.
+/// Unless `is_urgent`, the process has low priority.
 fn take_apart(xtask: &Path, step: &Step, is_urgent: bool) -> Outcome {
     let mut command = Command::new(xtask);
     if !is_urgent && cfg!(unix) {
@@ -169,7 +170,7 @@ fn take_apart(xtask: &Path, step: &Step, is_urgent: bool) -> Outcome {
     Ok(())
 }
 
-/// Takes a step of this command, and says how long it took.
+/// Runs a step and prints its duration. `command` names the task in the hint for rerunning it.
 fn take(command: &str, Step { name, what, run }: &Step) -> Outcome {
     println!("\n=== {name}: {what}");
     let start = Instant::now();
@@ -182,7 +183,8 @@ fn take(command: &str, Step { name, what, run }: &Step) -> Outcome {
     Ok(())
 }
 
-/// Runs the steps of this command whose name contains `only`, or lists them.
+/// Runs the step named `only`, or else all steps whose name contains it. With `list`, prints the
+/// steps instead.
 pub(crate) fn run_steps(command: &str, all: &[Step], only: Option<&str>, list: bool) -> Outcome {
     let exact = only.filter(|only| all.iter().any(|step| step.name == *only));
     let chosen = |step: &&Step| match (exact, only) {
@@ -213,8 +215,8 @@ fn native() -> Outcome {
     run_command(&mut cargo(&["test", "--workspace", "--quiet"]))
 }
 
-/// In its package: nothing of the repository is around it. (In the workspace, the simulator
-/// switches `ablation` on for it, too.)
+/// Tests the packaged core on its own. In the workspace, feature unification with the simulator
+/// would enable `ablation`.
 fn core() -> Outcome {
     run_command(&mut cargo(&[
         "package",
@@ -246,8 +248,8 @@ fn no_std() -> Outcome {
             target,
             "needed to check that the core builds as no_std",
         )?;
-        // Where the feature `ablation` is off, some code is not used: whoever depends on the
-        // core would see the warnings.
+        // Deny warnings: without the `ablation` feature some code may be unused, and users of the
+        // crate would see that.
         run_command(
             cargo(&["build", "--quiet", "--package", "raftworks-core"])
                 .args(["--target", target])
@@ -257,7 +259,7 @@ fn no_std() -> Outcome {
     Ok(())
 }
 
-/// Only what could differ: the rest of the tests would tell nothing new.
+/// Runs only the digest tests, since no other result could differ in a release build.
 fn release() -> Outcome {
     run_command(&mut cargo(&[
         "test",
@@ -270,7 +272,8 @@ fn release() -> Outcome {
     ]))
 }
 
-/// With the command line that the tests were run with: to build another one takes minutes.
+/// Builds the site with the CLI binary from the test build, because compiling another takes
+/// minutes.
 fn site() -> Outcome {
     run_command(&mut cargo(&["test", "--workspace", "--quiet", "--no-run"]))?;
     site::build(true, None, Some("../target/debug/raftworks mdbook"))?;
@@ -285,7 +288,7 @@ fn wasm_firefox() -> Outcome {
     parts("GECKODRIVER", browsers::firefox()?)
 }
 
-/// The tests of the page's parts, with this driver.
+/// Runs the wasm-bindgen tests with `driver`, passed in the environment variable `variable`.
 fn parts(variable: &str, driver: PathBuf) -> Outcome {
     let bindgen = tools::for_wasm_tests()?;
     let mut command = cargo(&[
@@ -298,15 +301,15 @@ fn parts(variable: &str, driver: PathBuf) -> Outcome {
         tools::WASM,
     ]);
     command.args(["--test", "digests", "--test", "page"]);
-    // They run for seconds, and optimizing them takes minutes.
+    // These tests run in seconds but take minutes to optimize.
     command.args(["--config", "profile.test.opt-level=0"]);
-    // The runner takes the first driver of which it hears.
+    // The test runner uses the first driver variable that it finds.
     for other in ["CHROMEDRIVER", "GECKODRIVER"] {
         command.env_remove(other);
     }
     command.env("PATH", tools::path_with(&[bindgen])?);
     command.env(variable, driver);
-    // The whole of a test file, on a machine that is busy.
+    // The timeouts must cover a whole test file on a busy machine.
     command.env("WASM_BINDGEN_TEST_TIMEOUT", "180");
     command.env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", "60");
     run_command(&mut command)

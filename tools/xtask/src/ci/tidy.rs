@@ -1,4 +1,5 @@
-//! Hygiene of the repository: what no compiler minds and every reader does.
+//! Repository hygiene checks that the compiler does not cover: forbidden words, file length,
+//! layering, determinism and unregistered tests.
 
 use std::path::Path;
 use std::process::Command;
@@ -7,8 +8,8 @@ use super::layers;
 use crate::Outcome;
 use crate::run::output;
 
-/// Words that must not stay. They are put together here, so that this file does
-/// not contain them.
+/// Returns the markers that must not be committed. They are split up so that this file passes the
+/// check.
 fn forbidden() -> Vec<String> {
     let words = [
         ("todo", "!"),
@@ -20,10 +21,10 @@ fn forbidden() -> Vec<String> {
     words.iter().map(|(a, b)| format!("{a}{b}")).collect()
 }
 
-/// What would make a run depend on the machine, below the page.
+/// Nondeterministic types, which the core and the simulator must not use.
 const NOT_BELOW_WEB: [&str; 4] = ["HashMap", "HashSet", "std::time::Instant", "SystemTime"];
 
-/// Looks at every file that git knows or would take.
+/// Checks every file that is tracked, or untracked and not ignored.
 pub(crate) fn check() -> Outcome {
     let mut list = Command::new("git");
     list.args(["ls-files", "--cached", "--others", "--exclude-standard"]);
@@ -46,7 +47,8 @@ pub(crate) fn check() -> Outcome {
     Err(format!("not tidy:\n  {}", faults.join("\n  ")))
 }
 
-/// Whether this is a file of tests that neither the `all.rs` beside it names, nor its crate.
+/// Returns whether `file` is a test that is missing from both the adjacent `all.rs` and the crate's
+/// manifest, and so never runs.
 fn is_left_out(file: &Path) -> bool {
     let folder = file.parent().filter(|_| file.ends_with("main.rs"));
     let file = folder.unwrap_or(file);

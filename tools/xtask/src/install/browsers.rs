@@ -1,5 +1,5 @@
-//! The browsers that the tests run in, and their drivers, by Debian's packages
-//! when they are missing.
+//! Locates the test browsers and their WebDriver servers, and installs missing ones from Debian
+//! packages.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -10,7 +10,7 @@ use crate::run::run;
 
 const GECKODRIVER: &str = "0.37.1";
 
-/// Chromium: its driver.
+/// Installs Chromium if needed, and returns the path of its driver.
 pub(crate) fn chromium() -> Outcome<PathBuf> {
     let needs = [
         ("chromedriver", "chromium-driver"),
@@ -20,8 +20,11 @@ pub(crate) fn chromium() -> Outcome<PathBuf> {
     found("chromedriver")
 }
 
-/// Chromium without its own user interface, where Debian has it: tests take half the time in it.
-/// This is the program itself; the script on the path leaves it running when it is ended.
+/// Returns the path of Chromium's headless shell, which runs the tests in half the time. Returns
+/// `None` if it is unavailable or `CHROMIUM` is set.
+///
+/// This is the binary itself, because killing the wrapper script on `PATH` leaves the browser
+/// running.
 pub(crate) fn headless_shell() -> Option<PathBuf> {
     const NAME: &str = "chromium-headless-shell";
     if std::env::var_os("CHROMIUM").is_some() {
@@ -31,7 +34,7 @@ pub(crate) fn headless_shell() -> Option<PathBuf> {
     Some(PathBuf::from("/usr/lib/chromium").join(NAME)).filter(|shell| shell.is_file())
 }
 
-/// Firefox: its driver, which Debian does not have.
+/// Installs Firefox if needed, and returns the path of its driver, which Debian does not package.
 pub(crate) fn firefox() -> Outcome<PathBuf> {
     if on_path("firefox").is_none() {
         debian("Firefox", &[("firefox-esr", "firefox-esr")])?;
@@ -50,7 +53,8 @@ pub(crate) fn firefox() -> Outcome<PathBuf> {
     Ok(folder.join("geckodriver"))
 }
 
-/// WebKit: its driver, with a small browser, and a screen that nobody sees.
+/// Installs the WebKit driver, its browser and a virtual display if needed, and returns the
+/// driver's path.
 pub(crate) fn webkit() -> Outcome<PathBuf> {
     let needs = [("WebKitWebDriver", "webkit2gtk-driver"), ("Xvfb", "xvfb")];
     debian("WebKit", &needs)?;
@@ -76,7 +80,7 @@ pub(crate) fn debian(subject: &str, needs: &[(&str, &str)]) -> Outcome {
     println!("Installing {listed}: needed for the {subject} tests.");
     let install = |words: &[&str]| {
         let mut command = Command::new("apt-get");
-        // Another installation may be under way.
+        // Wait for the lock if another installation is running.
         command.args(["-o", "DPkg::Lock::Timeout=300"]);
         command.args(words).env("DEBIAN_FRONTEND", "noninteractive");
         run(&mut command)

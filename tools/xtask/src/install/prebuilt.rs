@@ -1,5 +1,5 @@
-//! Programs as their makers publish them: there in seconds, and taken only when they are
-//! what was published.
+//! Downloads official prebuilt tool binaries, which is much faster than compiling them, and
+//! verifies their checksums.
 
 use std::fmt::Write as _;
 use std::io::Write as _;
@@ -10,9 +10,9 @@ use sha2::{Digest as _, Sha256};
 
 use crate::run::host;
 
-/// The version of Trunk that the page is built with.
+/// Version of Trunk that builds the playground.
 pub(crate) const TRUNK: &str = "0.21.14";
-/// The SHA-256 of its archive for each kind of machine.
+/// SHA-256 of Trunk's release archive for each target triple.
 const ARCHIVES: [(&str, &str); 4] = [
     (
         "aarch64-apple-darwin",
@@ -32,8 +32,8 @@ const ARCHIVES: [(&str, &str); 4] = [
     ),
 ];
 
-/// Puts a published program into the folder. Says whether there is one for this machine, and it
-/// could be fetched.
+/// Downloads a prebuilt tool into `folder`. Returns `false` if there is none for this host or the
+/// download fails.
 pub(crate) fn fetch(name: &str, version: &str, folder: &Path) -> bool {
     let host = host().unwrap_or_default();
     let archive = ARCHIVES.iter().find(|(kind, _)| *kind == host);
@@ -45,7 +45,8 @@ pub(crate) fn fetch(name: &str, version: &str, folder: &Path) -> bool {
     unpack(&address, digest, folder)
 }
 
-/// Fetches an archive and unpacks it, if it is the right one.
+/// Downloads an archive and unpacks it if its SHA-256 matches `digest`. Returns whether it
+/// succeeded.
 fn unpack(address: &str, digest: &str, folder: &Path) -> bool {
     let mut curl = Command::new("curl");
     curl.args([

@@ -9,14 +9,14 @@ use crate::build::{playground, size};
 use crate::install::tools::WASM;
 use crate::run::{cargo, run};
 
-/// How the simulator is compiled for speed in WebAssembly, where calls that hand over
-/// large values cost more than elsewhere.
+/// Flag that increases inlining for WebAssembly, where passing large values between functions is
+/// unusually expensive.
 const FOR_SPEED: &str = "-Cllvm-args=-inline-threshold=1200";
 
-/// Madsim simulates only with this flag, which everything is built with then.
+/// Flag that enables madsim's simulation mode. It applies to the whole build.
 const FOR_MADSIM: &str = "--cfg madsim";
 
-/// Measures what the README promises.
+/// Runs the benchmarks whose results the README quotes.
 pub(crate) fn figures() -> Outcome {
     let mut events = cargo(&[
         "run",
@@ -48,23 +48,23 @@ pub(crate) fn libraries() -> Outcome {
     run(simulators.env("RUSTFLAGS", FOR_MADSIM))
 }
 
-/// How long it takes to find that a rule is missing.
+/// Measures how long it takes to detect a disabled rule.
 pub(crate) fn find(words: &[String]) -> Outcome {
     program("find", words)
 }
 
-/// Every state of a small cluster.
+/// Model-checks a small cluster. `all` selects larger bounds.
 pub(crate) fn explore(all: bool) -> Outcome {
     let all = all.then(|| "--all".to_owned());
     program("explore", all.as_slice())
 }
 
-/// Every small mistake.
+/// Runs mutation testing on the core.
 pub(crate) fn mutants(files: &[String]) -> Outcome {
     program("mutants", files)
 }
 
-/// Subtle mistakes, and how soon random clusters find them.
+/// Measures how soon the fuzzer finds each hand-written mutant, or lists the mutants.
 pub(crate) fn subtle(names: &[String], list: bool) -> Outcome {
     let mut words = vec!["--subtle".to_owned()];
     words.extend(list.then(|| "--list".to_owned()));
@@ -72,8 +72,8 @@ pub(crate) fn subtle(names: &[String], list: bool) -> Outcome {
     program("mutants", &words)
 }
 
-/// All of these programs are compiled, and nothing is measured. Each subtle mistake still
-/// has its place in the core.
+/// Type-checks the `bench/` workspace, and checks that every hand-written mutant still applies to
+/// the core.
 pub(crate) fn compile() -> Outcome {
     subtle(&[], true)?;
     let mut check = cargo(&["check", "--workspace", "--quiet"]);

@@ -1,4 +1,5 @@
-//! What takes hours: the figures of the documents that no test has the time for.
+//! `cargo xtask campaign`: checks that take hours, and that back up claims in the documentation for
+//! which the test suite has no time.
 
 use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -85,8 +86,8 @@ fn convictions() -> Outcome {
     million("convictions", &["--protection", "signatures"])
 }
 
-/// Explores a million seeds: each day other ones, which nobody has seen. On the same day it
-/// goes on where it was stopped.
+/// Fuzzes a million seeds and writes the results to a file whose name starts with `results`. The
+/// range depends on the date, so each day covers new seeds and a rerun on the same day resumes.
 fn million(found: &str, how: &[&str]) -> Outcome {
     let program = pgo::command_line()?;
     let today = SystemTime::now().duration_since(UNIX_EPOCH);
@@ -98,7 +99,7 @@ fn million(found: &str, how: &[&str]) -> Outcome {
     run_command(explore.arg(&found).args(how))
 }
 
-/// One test, in an optimized build, told how long it may take.
+/// Runs a test in a release build, with an environment variable that makes it run longer.
 fn longer(package: &str, test: &str, only: &str, variable: (&str, &str)) -> Outcome {
     let mut test_it = cargo(&["test", "--release", "--package", package, "--test", test]);
     let (name, value) = variable;

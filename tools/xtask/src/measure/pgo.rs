@@ -1,6 +1,7 @@
-//! The command line for long campaigns, compiled twice: once to count which ways its
-//! work takes, and once to make those short (the compiler's profile-guided optimization),
-//! both times for the very processor that it is compiled on.
+//! Builds the CLI with profile-guided optimization (PGO) for long fuzzing campaigns.
+//!
+//! An instrumented build collects the profile, and a second build uses it. Both target the CPU of
+//! the build machine.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -9,16 +10,16 @@ use crate::Outcome;
 use crate::install::tools;
 use crate::run::{cargo, host, output, run};
 
-/// Where everything of it is.
+/// Directory for the builds and profiles.
 const FOLDER: &str = "target/optimized";
-/// The work whose ways are counted: seeds that no figure is measured with.
+/// Training workload. No benchmark uses these seeds.
 const TRAINING: [&str; 5] = ["fuzz", "--seeds", "5000000..5000400", "--threads", "1"];
-/// What this processor can do, and others may not.
+/// Flag that enables every feature of the local CPU, which makes the binary non-portable.
 const PROCESSOR: &str = "-Ctarget-cpu=native";
-/// The work that is measured, on one core.
+/// Single-threaded benchmark workload.
 const MEASURED: [&str; 5] = ["fuzz", "--seeds", "0..4000", "--threads", "1"];
 
-/// Builds it, says how fast it is, and where it is.
+/// Builds the optimized CLI, benchmarks it and returns its path.
 pub(crate) fn command_line() -> Outcome<PathBuf> {
     let why = "needed to merge the PGO profiles";
     tools::rustup("component", "llvm-tools", why)?;
@@ -49,7 +50,7 @@ pub(crate) fn command_line() -> Outcome<PathBuf> {
     Ok(program)
 }
 
-/// This machine, as the compiler knows it.
+/// The host's target triple and the compiler's sysroot.
 struct Host {
     triple: String,
     sysroot: PathBuf,
@@ -67,14 +68,14 @@ impl Host {
         })
     }
 
-    /// A program of the compiler's own, of the component `llvm-tools`.
+    /// Returns the path of a tool from the `llvm-tools` component.
     fn tool(&self, name: &str) -> PathBuf {
         let own = Path::new("lib/rustlib").join(&self.triple).join("bin");
         self.sysroot.join(own).join(name)
     }
 
-    /// Builds the command line, and what measures events, with this flag; for a named
-    /// target, so that the flag does not reach what only the build itself runs.
+    /// Builds the CLI and the simulator's examples with `flag`, and returns the output directory.
+    /// The explicit `--target` keeps the flag away from build scripts and procedural macros.
     fn build(&self, folder: &Path, flag: &str) -> Outcome<PathBuf> {
         let flags = format!("{PROCESSOR} {flag}");
         println!("RUSTFLAGS={flags}");
