@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use raftworks_labs::worlds::{self, App};
+use raftworks_labs::crdt::comparison::{self, App};
 use raftworks_sim::liveness::{self, Recovery};
 use raftworks_sim::recovery_report::{Report, Reports};
 use raftworks_sim::scenario::{Judge, Verdict, parse_time};
@@ -61,7 +61,7 @@ pub(crate) struct Outcome {
     /// The reports for `--reports`.
     pub(crate) reports: Option<Vec<Report>>,
     /// The comparison with CRDTs, if the scenario has an `application` and ran to its end.
-    pub(crate) worlds: Option<worlds::Outcome>,
+    pub(crate) worlds: Option<comparison::Outcome>,
     /// The liveness check that `settle` starts.
     pub(crate) recovery: Recovery,
 }
@@ -97,7 +97,7 @@ fn replay(arguments: &RunArguments) -> Result<Outcome, String> {
     let end = scenario.until.max(moment.unwrap_or_default());
     let until = arguments.until.unwrap_or(end);
     let app = App::of(&scenario).filter(|_| until >= scenario.until);
-    let worlds = app.map(|app| worlds::play(app, run.fork()));
+    let worlds = app.map(|app| comparison::play(app, run.fork()));
     let mut judge = Judge::new(Arc::clone(&scenario));
     judge.observe(run.world());
     let mut story = arguments.explain.then(Narrator::default);

@@ -50,7 +50,7 @@ fn links_open_the_named_scenario() {
     for Entry { name, fragment, .. } in entries() {
         let source = link::decode(fragment).map(|link| link.source);
         assert_eq!(source, Ok(Source::Shipped(name)));
-        let opens_learn_tab = link::room(fragment) == Some(Room::Learn);
+        let opens_learn_tab = link::room(fragment, &[]) == Some(Room::Learn);
         let is_chapter = scenarios::chapter(name).is_some();
         assert_eq!(opens_learn_tab, is_chapter, "{name}");
     }

@@ -1,8 +1,8 @@
 //! Tests of `bench`, `tune`, `load-test`, `plan`, `attack` and `crdt`.
 
 use crate::common::{json, raftworks, stderr, stdout};
+use raftworks_labs::security::view::THREATS;
 use raftworks_sim::PROTECTIONS;
-use raftworks_view::threats::THREATS;
 
 #[test]
 fn plan_quorum_reports_fault_tolerance() {

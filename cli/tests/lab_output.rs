@@ -1,9 +1,9 @@
 //! Checks that the verdicts of `plan`, `bench` and `attack` match their exit codes, and that the
 //! attack table in the book matches the simulator.
 
+use raftworks_labs::security;
+use raftworks_labs::security::view::{Outcome, THREATS};
 use raftworks_sim::PROTECTIONS;
-use raftworks_view::threats::{Outcome, THREATS};
-use raftworks_view::words;
 
 use crate::common::{file, place, raftworks, stderr, stdout};
 
@@ -69,7 +69,7 @@ fn verifying_evidence_ends_with_a_verdict() {
 #[test]
 fn the_book_lists_every_attack_with_its_outcome() {
     let book = include_str!("../../docs/threats.md");
-    let names = words::threats();
+    let names = security::words::threats();
     for threat in THREATS {
         // `attacks_have_their_expected_outcomes` checks these against the simulator.
         let outcomes = threat.expected();

@@ -3,7 +3,7 @@
 
 use std::time::Instant;
 
-use raftworks_labs::threats::Keyring;
+use raftworks_labs::security::Keyring;
 use raftworks_sim::{PROTECTIONS, Seal, ServerId, Time};
 
 const MESSAGES: u64 = 20_000;

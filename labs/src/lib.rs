@@ -1,25 +1,165 @@
-//! Laboratories: questions about a Raft cluster that are answered by counting or by
-//! experiment, for the page and for the command line.
+//! The labs: analyses of and experiments on a simulated Raft cluster, for the playground and the
+//! CLI.
 //!
-//! Nothing here knows how it is shown or said.
+//! Each folder holds one lab's model, view model and messages:
+//!
+//! - [`quorum`]: fault tolerance, leader placement and membership plans.
+//! - [`failover`]: election time, timeout recommendations and Figure 16 of the Raft paper.
+//! - [`performance`]: benchmarks, tuning and load tests of the user's scenario.
+//! - [`crdt`]: Raft compared with CRDTs.
+//! - [`security`]: attacks and the protections against them.
+//!
+//! [`experiment`] has the machinery that `failover` and `performance` share, and [`worker`] the
+//! protocol for running it in Web Workers. This module lists the labs for the playground.
 
 #![cfg_attr(
     not(test),
     deny(clippy::unwrap_used, clippy::expect_used, clippy::panic)
 )]
 
-pub mod advice;
-pub mod bench;
+#[macro_use]
+mod text;
+
 pub mod crdt;
-pub mod election;
 pub mod experiment;
-pub mod leader;
-pub mod limits;
-pub mod overlap;
-pub mod plan;
+pub mod failover;
+mod parameters;
+pub mod performance;
 pub mod quorum;
-pub mod sample;
-pub mod search;
-pub mod threats;
-pub mod timeouts;
-pub mod worlds;
+pub mod security;
+pub mod worker;
+
+use raftworks_sim::World;
+use raftworks_view::command::{Command, Kind, Offer};
+use raftworks_view::link::{self, LinkError, Pairs};
+use raftworks_view::page::{Change, Room};
+use raftworks_view::words::{self, Named};
+
+pub use parameters::LabParameters;
+
+use security::view::Tested;
+
+/// An entry of [`LABS`].
+struct LabEntry {
+    room: Room,
+    /// The name and keywords in the command search.
+    command: fn() -> Named,
+    /// The label in the menu of labs, or `None` if the menu omits the lab.
+    question: Option<fn() -> &'static str>,
+    /// Converts URL parameters to the page change that sets them.
+    restore: fn(&Pairs, &World) -> Result<Option<Change>, LinkError>,
+}
+
+/// The labs in menu order. The quorum lab is not listed, since it is the Labs tab itself.
+const LABS: [LabEntry; 6] = [
+    LabEntry {
+        room: performance::Asked::ROOM,
+        command: || words::commands().lab_speed,
+        question: Some(|| performance::words::measuring().question),
+        restore: restore::<performance::Asked>,
+    },
+    LabEntry {
+        room: failover::elections::Experiment::ROOM,
+        command: || words::commands().lab_elections,
+        question: Some(|| failover::words::elections().elections),
+        restore: restore::<failover::elections::Experiment>,
+    },
+    LabEntry {
+        room: failover::timeouts::Asked::ROOM,
+        command: || words::commands().lab_timeouts,
+        question: Some(|| failover::words::timeouts().question),
+        restore: restore::<failover::timeouts::Asked>,
+    },
+    LabEntry {
+        room: failover::reproduction::FIGURE_16_ROOM,
+        command: || words::commands().lab_figure,
+        question: None,
+        restore: |_, _| Ok(None),
+    },
+    LabEntry {
+        room: crdt::ROOM,
+        command: || words::commands().lab_worlds,
+        question: Some(|| crdt::words::worlds().question),
+        restore: |_, _| Ok(None),
+    },
+    LabEntry {
+        room: Tested::ROOM,
+        command: || words::commands().lab_threats,
+        question: Some(|| security::words::threats().question),
+        restore: restore::<Tested>,
+    },
+];
+
+/// The ids of the labs. They are copied out at compile time, so that routing a URL does not pull
+/// the labs' code into the main WebAssembly module.
+pub const LAB_ROOMS: [Room; LABS.len()] = {
+    let mut rooms = [Room::Labs; LABS.len()];
+    let mut index = 0;
+    while index < LABS.len() {
+        rooms[index] = LABS[index].room;
+        index += 1;
+    }
+    rooms
+};
+
+impl LabEntry {
+    fn offer(&self, name: &str) -> Offer {
+        Offer {
+            name: name.to_owned(),
+            also: (self.command)().also,
+            english: String::new(),
+            key: "",
+            kind: Kind::Show,
+            command: Command::Page(Change::Room(self.room)),
+        }
+    }
+}
+
+/// Returns the entries of the menu of labs.
+pub fn menu(world: &World) -> Vec<Offer> {
+    let mut offers = quorum::view::questions(world);
+    offers.extend(
+        LABS.iter()
+            .filter_map(|lab| Some(lab.offer(lab.question?()))),
+    );
+    offers
+}
+
+/// Returns the commands that the labs add to the command search.
+pub fn commands(world: &World) -> Vec<Offer> {
+    let openers = LABS.iter().map(|lab| lab.offer((lab.command)().name));
+    let questions = quorum::view::questions(world).into_iter();
+    // The search already has the command that opens the Labs tab.
+    let questions =
+        questions.filter(|offer| matches!(offer.command, Command::Page(Change::Lab(_))));
+    openers.chain(questions).collect()
+}
+
+/// Returns the page change that restores the lab parameters in a URL fragment.
+pub fn recall(fragment: &str, world: &World) -> Result<Change, LinkError> {
+    let query = link::pairs(fragment)?;
+    let room = link::room(fragment, &LAB_ROOMS);
+    let change = match LABS.iter().find(|lab| Some(lab.room) == room) {
+        Some(lab) => (lab.restore)(&query, world)?,
+        None if room == Some(Room::Labs) => restore::<quorum::view::Asked>(&query, world)?,
+        None => None,
+    };
+    Ok(change.unwrap_or(Change::Follow(None)))
+}
+
+fn restore<P: LabParameters>(query: &Pairs, world: &World) -> Result<Option<Change>, LinkError> {
+    Ok(P::from_query(query, world)?.map(P::into_change))
+}
+
+/// Parses a scenario and runs it until `until_us`.
+#[cfg(test)]
+fn run_of(text: &str, until_us: u64) -> raftworks_sim::Run {
+    let scenario = raftworks_sim::Scenario::parse(text).unwrap();
+    let seed = scenario.seed;
+    let mut run = raftworks_sim::Run::new(std::sync::Arc::new(scenario), seed).with_outline();
+    run.seek_time(raftworks_sim::Time(until_us));
+    run
+}
+
+#[cfg(test)]
+mod tests;

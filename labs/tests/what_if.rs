@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
-use raftworks_labs::quorum::Quorums;
+use raftworks_labs::quorum::tolerance::Quorums;
 use raftworks_sim::{Host, Run, Scenario, Time};
 
 /// Who decides in a cluster.

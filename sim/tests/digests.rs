@@ -1,5 +1,5 @@
 //! The golden digests again, by the simulator alone: what a debug build, a release
-//! build and WebAssembly (`view/tests/digests.rs`, which can write them anew) agree on.
+//! build and WebAssembly (`labs/tests/digests.rs`, which can write them anew) agree on.
 //!
 //! `cargo test --release -p raftworks-sim --test digests` is the release build's part.
 
@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use raftworks_sim::{Event, EventKind, Run, Scenario, World, swarm};
 
-const GOLDEN: &str = include_str!("../../view/tests/digests.txt");
+const GOLDEN: &str = include_str!("../../labs/tests/digests.txt");
 
 /// What links and digests call a file: a chapter goes without its number.
 fn key_of(name: &str) -> &str {

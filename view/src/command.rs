@@ -172,12 +172,6 @@ pub fn always() -> Vec<Offer> {
         page(&words.explore, "", Change::Room(Room::Explore)),
         page(&words.break_it, "", Change::Room(Room::BreakIt)),
         page(&words.labs, "", Change::Room(Room::Labs)),
-        page(&words.lab_speed, "", Change::Room(Room::Speed)),
-        page(&words.lab_elections, "", Change::Room(Room::Elections)),
-        page(&words.lab_timeouts, "", Change::Room(Room::Timeouts)),
-        page(&words.lab_figure, "", Change::Room(Room::Figure16)),
-        page(&words.lab_worlds, "", Change::Room(Room::Worlds)),
-        page(&words.lab_threats, "", Change::Room(Room::Threats)),
         page(&words.contents, "", Change::Open(Dialog::Contents)),
         page(&words.ring, "", Change::Projection(Projection::Ring)),
         page(

@@ -34,7 +34,7 @@ pub fn tenths(value: f64) -> Fixed {
 }
 
 /// A cell of comma-separated values: with thousandths, or empty where there is no number.
-pub(crate) fn cell(value: f64) -> String {
+pub fn cell(value: f64) -> String {
     let value = Some(value).filter(|value| value.is_finite());
     value.map_or(String::new(), |value| Fixed(value, 3).to_string())
 }

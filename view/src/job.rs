@@ -4,8 +4,7 @@
 //!
 //! The work is to look for a way in which the reader's own cluster fails without a rule: from
 //! one moment on other things happen, again and again, until the harm is done that the rule
-//! prevents. That run is made small, and does the same harm. Or it is to measure some of the runs
-//! of an experiment ([`Measures`]).
+//! prevents. That run is made small, and does the same harm.
 
 use std::fmt;
 
@@ -14,7 +13,7 @@ use raftworks_sim::swarm::{Found, Futures, Trouble};
 use raftworks_sim::{Action, Property, Rule, Run, Setting, Time, save};
 
 use crate::broken::failure_without;
-use crate::{lines, link, speed};
+use crate::link;
 
 /// After so many events the cluster does not fail easily.
 const MOST_EVENTS: u64 = 20_000_000;
@@ -155,34 +154,8 @@ impl Job {
     }
 }
 
-/// Something that is measured in portions, by whoever has time for one: the page itself, or its
-/// workers.
-pub trait Measures: Default {
-    /// What is measured.
-    type Asked;
-    /// What came of it.
-    type Results;
-
-    /// Begins with this, or goes on with it. What is known already stays.
-    fn want(&mut self, asked: &Self::Asked);
-
-    /// An order for [`work`], of up to so many runs; `None` when all is known. What was given to
-    /// somebody who has not answered yet is given again when nothing else is left: they may be
-    /// gone.
-    fn next(&mut self, most: usize) -> Option<String>;
-
-    /// Takes what came of an order. Says whether it is that.
-    fn hear(&mut self, answer: &str) -> bool;
-
-    /// What came out so far.
-    fn results(&self) -> Self::Results;
-}
-
 /// Does a job to its end, and tells how it stands from time to time.
 pub fn work(order: &str, tell: &dyn Fn(&str)) {
-    if let Some(answer) = lines::work(order).or_else(|| speed::work(order)) {
-        return tell(&answer);
-    }
     let mut job = Job::new(order);
     for slice in 0_u64.. {
         let news = job.as_mut().map_or(News::Nothing, Job::go_on);
@@ -193,17 +166,6 @@ pub fn work(order: &str, tell: &dyn Fn(&str)) {
         if is_over {
             return;
         }
-    }
-}
-
-/// Measures all of it, without anybody's help.
-#[cfg(test)]
-pub(crate) fn measure<M: Measures>(measuring: &mut M, asked: &M::Asked) {
-    measuring.want(asked);
-    let told = std::cell::RefCell::new(String::new());
-    while let Some(order) = measuring.next(100) {
-        work(&order, &|answer| answer.clone_into(&mut told.borrow_mut()));
-        assert!(measuring.hear(&told.take()), "{order}");
     }
 }
 

@@ -10,13 +10,11 @@
 )]
 
 pub mod broken;
-pub mod charts;
 pub mod command;
 pub mod compare;
 pub mod controls;
 pub mod diagram;
 pub mod editor;
-pub mod elections;
 pub mod embedding;
 pub mod escape;
 pub mod events;
@@ -25,8 +23,6 @@ pub mod gate;
 pub mod inspector;
 pub mod job;
 pub mod journey;
-pub mod labs;
-mod lines;
 pub mod link;
 pub mod logs;
 pub mod metrics;
@@ -37,8 +33,6 @@ pub mod pace;
 pub mod page;
 pub mod picture;
 pub mod pointed;
-mod portions;
-pub mod published;
 pub mod query;
 pub mod report;
 pub mod rows;
@@ -47,19 +41,15 @@ pub mod scenarios;
 pub mod search;
 pub mod settings;
 pub mod situation;
-pub mod speed;
 pub mod state;
-pub mod threats;
 pub mod time_bar;
 pub mod timeline;
-pub mod timeouts;
 pub mod trace;
 pub mod tree;
 pub mod trial;
 pub mod verdicts;
 pub mod why;
 pub mod words;
-pub mod worlds;
 
 use std::sync::Arc;
 

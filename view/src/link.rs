@@ -5,7 +5,6 @@
 //! refused with its place and what was expected; nothing that runs is touched.
 
 mod embed;
-mod lab;
 
 use std::fmt;
 use std::sync::Arc;
@@ -19,7 +18,6 @@ use crate::page::Room;
 use crate::{scenarios, words};
 
 pub use embed::{Embed, decode_embed};
-pub use lab::{lab_query, recall};
 
 /// The version that is written.
 pub const VERSION: &str = "2";
@@ -287,9 +285,9 @@ pub fn decode(fragment: &str) -> Result<Link, LinkError> {
 }
 
 /// The room in which a moment is shown, where the address names one.
-pub fn room(fragment: &str) -> Option<Room> {
+pub fn room(fragment: &str, labs: &[Room]) -> Option<Room> {
     let pairs = pairs(fragment).ok()?;
-    Room::find(value(&pairs, "room")?)
+    Room::find(value(&pairs, "room")?, labs)
 }
 
 /// The language that the query of an address asks for.
@@ -325,10 +323,10 @@ pub fn from_start(room: Room, link: Link) -> String {
 }
 
 /// Whether an address names a room and no run: it is shown around whatever is played.
-pub fn names_room_alone(fragment: &str) -> bool {
+pub fn names_room_alone(fragment: &str, labs: &[Room]) -> bool {
     let names_run = |(name, _): &(String, String)| matches!(&**name, "v" | "scenario" | "text");
     let is_alone = |pairs: Pairs| !pairs.iter().any(names_run);
-    room(fragment).is_some() && pairs(fragment).is_ok_and(is_alone)
+    room(fragment, labs).is_some() && pairs(fragment).is_ok_and(is_alone)
 }
 
 /// A link to a moment that also leads to the room in which the reader is, and asks what they
@@ -339,9 +337,11 @@ pub fn in_room(room: Room, lab_query: &str, moment: &str) -> String {
     parts.join("&")
 }
 
-pub(crate) type Pairs = Vec<(String, String)>;
+/// The decoded parameters of a URL, as names and values.
+pub type Pairs = Vec<(String, String)>;
 
-pub(crate) fn pairs(text: &str) -> Result<Pairs, LinkError> {
+/// Decodes a query string or a fragment of at most [`MAX_BYTES`].
+pub fn pairs(text: &str) -> Result<Pairs, LinkError> {
     if text.len() > MAX_BYTES {
         return Err(LinkError::TooLong { bytes: text.len() });
     }
@@ -349,7 +349,8 @@ pub(crate) fn pairs(text: &str) -> Result<Pairs, LinkError> {
     Ok(pairs.collect())
 }
 
-pub(crate) fn value<'a>(pairs: &'a Pairs, name: &str) -> Option<&'a str> {
+/// Returns the value of the first parameter with this name.
+pub fn value<'a>(pairs: &'a Pairs, name: &str) -> Option<&'a str> {
     let pair = pairs.iter().find(|(other, _)| other == name);
     pair.map(|(_, value)| value.as_str())
 }
@@ -381,7 +382,13 @@ fn source(pairs: &Pairs) -> Result<(Source, Scenario), LinkError> {
     Ok((Source::Shipped(file.key), scenario))
 }
 
-fn shorten(text: &str) -> String {
+/// Encodes parameters as a query string.
+pub fn query(pairs: &[(&str, String)]) -> String {
+    Serializer::new(String::new()).extend_pairs(pairs).finish()
+}
+
+/// Truncates the part of a link that an error message quotes.
+pub fn shorten(text: &str) -> String {
     text.chars().take(60).collect()
 }
 
@@ -456,6 +463,7 @@ mod tests {
 
     #[test]
     fn a_room_needs_no_run() {
+        let names_room_alone = |fragment| names_room_alone(fragment, &[Room::Lab("speed")]);
         assert!(names_room_alone("room=labs") && names_room_alone("room=speed&ask=speed+latency"));
         for other in [
             "",

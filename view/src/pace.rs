@@ -7,6 +7,13 @@ pub const MIN_SPEED: f64 = 0.001;
 pub const MAX_SPEED: f64 = 100.0;
 /// The speed that a newcomer sees: an election takes a few seconds.
 pub const DEFAULT_SPEED: f64 = 0.05;
+/// The playback time of a scenario that has an `application`, in wall-clock seconds.
+pub const APPLICATION_PLAYBACK_S: u64 = 32;
+
+/// Returns the speed at which a scenario that has an `application` plays.
+pub fn application_speed(scenario: &raftworks_sim::Scenario) -> f64 {
+    (scenario.until.0 / APPLICATION_PLAYBACK_S) as f64 / 1e6
+}
 
 /// How fast time passes.
 #[derive(Clone, Copy, PartialEq, Debug)]

@@ -1,18 +1,14 @@
 //! What the page shows, as one value that changes in one place ([`Page::after`]).
 
+use std::any::Any;
 use std::rc::Rc;
 
 use raftworks_sim::ServerId;
 use raftworks_sim::why::Question;
 
 use crate::Selection;
-use crate::elections::Experiment;
 use crate::embedding::{Controls, Embedding};
 use crate::gate::Gate;
-use crate::labs::{Asked, Turned};
-use crate::speed;
-use crate::threats::Tested;
-use crate::timeouts;
 
 /// The four ways to ask the cluster something. Changing rooms keeps the run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -26,32 +22,12 @@ pub enum Room {
     BreakIt,
     /// Ask what if.
     Labs,
-    /// Measure what the reader plays: a laboratory, too.
-    Speed,
-    /// Measure elections: another one.
-    Elections,
-    /// Look for election timeouts: another one.
-    Timeouts,
-    /// Repeat an experiment of the paper: another one.
-    Figure16,
-    /// The same requests with Raft and without: another one.
-    Worlds,
-    /// Attacks on messages: another one.
-    Threats,
+    /// A lab that replaces the cluster view with its own, identified by its name in URLs.
+    Lab(&'static str),
 }
 
 /// The rooms, in the order of the header.
 pub const ROOMS: [Room; 4] = [Room::Learn, Room::Explore, Room::BreakIt, Room::Labs];
-
-/// The laboratories that show something else than the cluster.
-const LABORATORIES: [Room; 6] = [
-    Room::Speed,
-    Room::Elections,
-    Room::Timeouts,
-    Room::Figure16,
-    Room::Worlds,
-    Room::Threats,
-];
 
 impl Room {
     /// Its name in links and for tests.
@@ -61,18 +37,13 @@ impl Room {
             Room::Explore => "explore",
             Room::BreakIt => "break-it",
             Room::Labs => "labs",
-            Room::Speed => "speed",
-            Room::Elections => "elections",
-            Room::Timeouts => "timeouts",
-            Room::Figure16 => "figure-16",
-            Room::Worlds => "worlds",
-            Room::Threats => "threats",
+            Room::Lab(key) => key,
         }
     }
 
-    /// The room with this name.
-    pub fn find(key: &str) -> Option<Room> {
-        let mut all = ROOMS.into_iter().chain(LABORATORIES);
+    /// Returns the tab, or the one of `labs`, that has this name in URLs.
+    pub fn find(key: &str, labs: &[Room]) -> Option<Room> {
+        let mut all = ROOMS.iter().chain(labs).copied();
         all.find(|room| room.key() == key)
     }
 
@@ -83,7 +54,7 @@ impl Room {
 
     /// Whether it shows something else than the cluster.
     pub fn has_own_picture(self) -> bool {
-        LABORATORIES.contains(&self)
+        matches!(self, Room::Lab(_))
     }
 }
 
@@ -170,6 +141,25 @@ pub enum Dialog {
     Traces,
 }
 
+/// The parameters of one lab. They are opaque to this crate, which only puts them into URLs.
+#[derive(Clone, Debug)]
+pub struct LabState {
+    /// The lab.
+    pub room: Room,
+    /// The parameters as a URL query string, which is empty for the defaults.
+    pub query: String,
+    /// The same parameters in the lab's own type, so that it need not parse `query`.
+    pub parameters: Rc<dyn Any>,
+}
+
+impl PartialEq for LabState {
+    fn eq(&self, other: &LabState) -> bool {
+        self.room == other.room && self.query == other.query
+    }
+}
+
+impl Eq for LabState {}
+
 /// What the page shows.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Page {
@@ -190,18 +180,10 @@ pub struct Page {
     pub dialog: Option<Dialog>,
     /// The servers on one side of a partition that is being drawn.
     pub side: Option<Vec<ServerId>>,
-    /// What the reader asks in the laboratory of quorums.
-    pub asked: Asked,
-    /// What the reader measures in what they play.
-    pub measured: speed::Asked,
-    /// What the reader measures in the laboratory of elections.
-    pub experiment: Experiment,
-    /// What the reader says of the network and the disks for which they look for timeouts.
-    pub conditions: timeouts::Asked,
+    /// The state of each lab whose parameters differ from their defaults.
+    pub lab_states: Vec<LabState>,
     /// The laboratory in which the reader was last.
     pub lab: Room,
-    /// Which attack the reader looks at.
-    pub tested: Tested,
     /// The link that the reader followed into a laboratory, until it is read what it asks there.
     pub followed: Option<Rc<str>>,
     /// What the reader asked why.
@@ -239,16 +221,8 @@ pub enum Change {
     Partition,
     /// End it.
     EndPartition,
-    /// Ask this in the laboratory of quorums.
-    Lab(Asked),
-    /// Measure this in what the reader plays.
-    Try(speed::Asked),
-    /// Measure this in the laboratory of elections.
-    Measure(Experiment),
-    /// Look for timeouts that suit this.
-    Suit(timeouts::Asked),
-    /// Look at this attack.
-    Test(Tested),
+    /// Set the parameters of a lab.
+    Lab(LabState),
     /// Ask what a link asks in a laboratory, as soon as that can be read, or no more.
     Follow(Option<Rc<str>>),
     /// Put the panel away, where it lies over the picture.
@@ -274,6 +248,29 @@ impl Page {
         may_act && !self.is_lecture && !self.is_done
     }
 
+    /// Returns whether a click in the cluster view goes to the open lab instead of selecting.
+    pub fn lab_handles_clicks(&self) -> bool {
+        self.room == Room::Labs && self.panel == Panel::default()
+    }
+
+    /// Returns the state of a lab, or `None` if it has its default parameters.
+    pub fn lab_state(&self, room: Room) -> Option<&LabState> {
+        self.lab_states.iter().find(|state| state.room == room)
+    }
+
+    /// Replaces the state of a lab.
+    pub fn set_lab_state(&mut self, state: LabState) {
+        self.lab_states.retain(|other| other.room != state.room);
+        if !state.query.is_empty() {
+            self.lab_states.push(state);
+        }
+    }
+
+    /// Returns the query string of the open lab, which is empty outside the labs.
+    pub fn lab_query(&self) -> &str {
+        self.lab_state(self.room).map_or("", |state| &state.query)
+    }
+
     /// The page after a change.
     #[must_use]
     pub fn after(&self, change: &Change) -> Page {
@@ -297,7 +294,6 @@ impl Page {
                 page.dialog = None;
                 page.question = None;
                 page.is_sheet_up = false;
-                page.asked = Asked::default();
                 if room == Room::Labs {
                     // There the reader presses servers.
                     page.projection = Projection::Ring;
@@ -314,13 +310,7 @@ impl Page {
             }
             Change::Projection(projection) => page.projection = projection,
             Change::Select(selection) => page.select(selection),
-            Change::Done => {
-                page.is_done = true;
-                // What was imagined is so now.
-                if let Asked::Failures(turned) = &mut page.asked {
-                    *turned = Turned::default();
-                }
-            }
+            Change::Done => page.is_done = true,
             Change::Gate(ref gate) => page.gate.clone_from(gate),
             Change::Controls(selection) => {
                 page.selection = selection;
@@ -335,16 +325,7 @@ impl Page {
                 page.projection = Projection::Ring;
             }
             Change::EndPartition => page.side = None,
-            Change::Lab(ref asked) => {
-                page = self.clone();
-                page.lab = Room::Labs;
-                page = page.after(&Change::Room(Room::Labs));
-                page.asked.clone_from(asked);
-            }
-            Change::Try(ref asked) => page.measured.clone_from(asked),
-            Change::Measure(experiment) => page.experiment = experiment,
-            Change::Suit(ref asked) => page.conditions.clone_from(asked),
-            Change::Test(tested) => page.tested = tested,
+            Change::Lab(ref state) => page.set_lab_state(state.clone()),
             Change::Follow(ref link) => page.followed.clone_from(link),
             Change::LowerSheet => {
                 page.is_sheet_up = false;
@@ -362,8 +343,8 @@ impl Page {
         if let (Some(side), Selection::Server(id)) = (&mut self.side, selection) {
             return toggle(side, id);
         }
-        if self.room == Room::Labs && self.panel == Panel::default() {
-            return self.asked.tap(selection);
+        if self.lab_handles_clicks() {
+            return;
         }
         self.selection = selection;
         self.is_done = false;
@@ -391,7 +372,7 @@ impl Page {
 }
 
 /// Puts a server on this side, or takes it away.
-pub(crate) fn toggle(side: &mut Vec<ServerId>, id: ServerId) {
+pub fn toggle(side: &mut Vec<ServerId>, id: ServerId) {
     match side.binary_search(&id) {
         Ok(place) => {
             side.remove(place);
@@ -419,24 +400,6 @@ mod tests {
         assert_eq!(page.selection, Selection::Nothing);
         let page = page.after(&Change::EndPartition).after(&server(3));
         assert_eq!(page.selection, Selection::Server(ServerId(3)));
-    }
-
-    #[test]
-    fn in_the_laboratory_servers_are_turned_and_not_selected() {
-        let server = |id| Change::Select(Selection::Server(ServerId(id)));
-        let sequence = Change::Projection(Projection::Sequence);
-        let labs = Change::Room(Room::Labs);
-        let page = after([sequence, labs.clone(), server(3), server(1), server(3)]);
-        let Asked::Failures(turned) = &page.asked else {
-            panic!("{:?}", page.asked);
-        };
-        assert_eq!(turned.servers, [ServerId(1)]);
-        assert_eq!(page.projection, Projection::Ring);
-        assert_eq!(page.selection, Selection::Nothing);
-        // What was imagined is so, or is no more.
-        for over in [Change::Done, Change::Lab(Asked::default()), labs] {
-            assert_eq!(page.after(&over).asked, Asked::default());
-        }
     }
 
     #[test]
@@ -468,7 +431,7 @@ mod tests {
         assert_eq!(page.selection, Selection::Nothing);
         assert_eq!(page.projection, Projection::Sequence);
         for room in ROOMS {
-            assert_eq!(Room::find(room.key()), Some(room));
+            assert_eq!(Room::find(room.key(), &[]), Some(room));
         }
     }
 }

@@ -11,9 +11,10 @@ pub(crate) mod language;
 use std::cell::Cell;
 use std::rc::Rc;
 
+use raftworks_labs::quorum::view::{Asked, Known, LabView};
+use raftworks_labs::{LabParameters, crdt, quorum};
 use raftworks_view::command::{Command, File, Move};
 use raftworks_view::gate::gate;
-use raftworks_view::labs::{Known, LabView};
 use raftworks_view::pace::{Pace, next_speed};
 use raftworks_view::page::{Change, Page, Panel, Projection, Room};
 use raftworks_view::picture::film::Subject;
@@ -68,7 +69,7 @@ impl Reducible for Shown {
     type Action = Change;
 
     fn reduce(self: Rc<Self>, change: Change) -> Rc<Self> {
-        Rc::new(Shown(Rc::new(self.0.after(&change))))
+        Rc::new(Shown(Rc::new(quorum::reduce(&self.0, &change))))
     }
 }
 
@@ -143,7 +144,7 @@ fn perform(
         Command::Time(to) => go(player, page, to),
         Command::Page(next) => {
             if let Change::Room(room) = next {
-                if page.room == Room::Worlds && room != page.room {
+                if page.room == crdt::ROOM && room != page.room {
                     // The reader finds their own cluster again.
                     player.leave_application();
                     player.set_pace(Pace::Reading);
@@ -193,7 +194,7 @@ fn perform(
 
 fn go(player: &Player, page: &Page, to: Move) {
     // Where somebody is told something, one step is a sentence.
-    let is_told = matches!(page.room, Room::Learn | Room::Worlds) || page.is_lecture;
+    let is_told = matches!(page.room, Room::Learn | crdt::ROOM) || page.is_lecture;
     let faster = |faster| {
         let speed = next_speed(player.head().speed, faster);
         player.set_pace(Pace::Fixed(speed));
@@ -240,7 +241,7 @@ fn Site(ui: &Ui) -> Html {
     let is_lazy_room = !matches!(page.room, Room::Learn | Room::Explore);
     let needs_lazy = is_not_ring || page.dialog.is_some() || is_lazy_room;
     let lazy = use_lazy(ui, needs_lazy || *fails);
-    use_address(ui, lazy);
+    use_address(ui);
     let failure = use_failure(ui, lazy);
     let lab = use_lab(ui, lazy);
     let marked = lab.as_ref().map(|lab| {
@@ -313,8 +314,8 @@ fn use_application(ui: &Ui) {
     });
     let ui = ui.clone();
     use_effect_with(*has_one, move |has_one| {
-        if *has_one && ui.page.room != Room::Worlds {
-            ui.run.emit(Command::Page(Change::Room(Room::Worlds)));
+        if *has_one && ui.page.room != crdt::ROOM {
+            ui.run.emit(Command::Page(Change::Room(crdt::ROOM)));
         }
     });
 }
@@ -325,7 +326,7 @@ fn use_lab(ui: &Ui, lazy: Option<Lazy>) -> Option<Rc<LabView>> {
     let page = &ui.page;
     let is_there = page.room == Room::Labs && page.panel == Panel::default();
     let known = use_memo((), |()| Known::default());
-    let key = (lazy.filter(|_| is_there), page.asked.clone(), known);
+    let key = (lazy.filter(|_| is_there), Asked::of(page), known);
     let view = use_view(
         &ui.player,
         ViewPace::Calm,

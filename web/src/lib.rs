@@ -2,7 +2,7 @@
 //!
 //! This crate owns pixels and browser resources, and nothing about Raft. The cluster lives
 //! outside Yew, in a [`player::Player`]; what is shown and said comes from `raftworks_view`.
-//! Imports go one way: `browser`, `player`, `ui`, `panels`, `rooms`, `app`; `cargo xtask check`
+//! Imports go one way: `browser`, `player`, `ui`, `panels`, `labs`, `rooms`, `app`; `cargo xtask check`
 //! sees to that.
 
 #![cfg_attr(
@@ -15,6 +15,7 @@
 pub mod api;
 pub mod app;
 pub mod browser;
+mod labs;
 mod panels;
 pub mod player;
 pub mod rooms;

@@ -286,7 +286,7 @@ fn parts(variable: &str, driver: PathBuf) -> Outcome {
     let mut command = cargo(&[
         "test",
         "--package",
-        "raftworks-view",
+        "raftworks-labs",
         "--package",
         "raftworks-web",
         "--target",

@@ -26,7 +26,9 @@ fn forbidden() -> Vec<String> {
 const NOT_BELOW_WEB: [&str; 4] = ["HashMap", "HashSet", "std::time::Instant", "SystemTime"];
 
 /// The modules of the page, the lowest first. None imports a later one.
-const LAYERS: [&str; 7] = ["browser", "player", "ui", "panels", "rooms", "app", "api"];
+const LAYERS: [&str; 8] = [
+    "browser", "player", "ui", "panels", "labs", "rooms", "app", "api",
+];
 
 /// The higher module of the page that this line of a file names.
 fn climbs(file: &str, line: &str) -> Option<&'static str> {

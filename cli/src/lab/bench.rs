@@ -8,13 +8,13 @@ use std::sync::Arc;
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use raftworks_labs::bench::PRESETS;
-use raftworks_labs::experiment::{Dial, Measure, Setting, Wrong, sweep};
-use raftworks_labs::limits::Limit;
-use raftworks_labs::sample::Sample;
+use raftworks_labs::experiment::charts::{Chart, measured};
+use raftworks_labs::experiment::critical_path::Limit;
+use raftworks_labs::experiment::metric::{Dial, Measure, Setting, Wrong, sweep};
+use raftworks_labs::experiment::statistics::Sample;
+use raftworks_labs::failover::presets::PRESETS;
+use raftworks_labs::{experiment, performance};
 use raftworks_sim::{Action, Scenario};
-use raftworks_view::charts::{Chart, measured};
-use raftworks_view::words;
 use serde_json::Value;
 
 use super::runs::{CacheArgument, MetricArgument, Runs};
@@ -196,7 +196,7 @@ fn report(
             lines(&records)
         });
     }
-    let (name, _) = words::measured(measure);
+    let (name, _) = experiment::words::measured(measure);
     let headings = ["Setting"].into_iter().chain(columns(measure));
     let mut rows = vec![cells(headings.chain(is_compared.then_some(CHANGE)))];
     rows.extend(all.map(|(index, (setting, sample))| {
@@ -207,7 +207,8 @@ fn report(
     }));
     // The text output names the bottleneck of the first setting only.
     let limit = limits.first().copied().flatten();
-    let bottleneck = limit.map(|limit| format!("Bottleneck: {}\n", words::limit(&limit)));
+    let bottleneck =
+        limit.map(|limit| format!("Bottleneck: {}\n", performance::words::limit(&limit)));
     print(&format!(
         "{name}, {}\n{}{}{}",
         count(runs, "run"),

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::Args;
-use raftworks_labs::leader::leaders;
+use raftworks_labs::quorum::placement::leaders;
 use raftworks_sim::{ServerId, World};
 use serde_json::{Value, json};
 

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use raftworks_labs::experiment::Measure;
-use raftworks_labs::search::{loaded, saturation};
+use raftworks_labs::experiment::metric::Measure;
+use raftworks_labs::performance::search::{loaded, saturation};
 use serde_json::{Value, json};
 
 use super::reproduce;

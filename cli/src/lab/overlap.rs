@@ -1,6 +1,6 @@
 //! The output of `raftworks plan quorum` when two quorums do not overlap.
 
-use raftworks_labs::overlap::{Apart, Risk};
+use raftworks_labs::quorum::overlap::{Apart, Risk};
 use serde_json::json;
 
 use super::{conclude, numbers, set};

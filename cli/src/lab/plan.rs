@@ -1,6 +1,6 @@
 //! `raftworks plan quorum --to`: the steps of a membership change.
 
-use raftworks_labs::plan::{NoWay, Step, Warning, Way, plan};
+use raftworks_labs::quorum::plan::{NoWay, Step, Warning, Way, plan};
 use raftworks_sim::{Configuration, ServerId};
 use serde::Serialize;
 

@@ -1,11 +1,11 @@
 //! `raftworks plan quorum`: the fault tolerance and availability of a configuration.
 
 use clap::Args;
-use raftworks_labs::overlap::{Apart, recounted, too_small};
-use raftworks_labs::quorum::Quorums;
+use raftworks_labs::quorum;
+use raftworks_labs::quorum::overlap::{Apart, recounted, too_small};
+use raftworks_labs::quorum::tolerance::Quorums;
+use raftworks_labs::quorum::view::YEAR;
 use raftworks_sim::{Configuration, Leave, Members, Quorums as Sizes, ServerId};
-use raftworks_view::labs::YEAR;
-use raftworks_view::words;
 use serde::Serialize;
 
 use super::{conclude, count, list, numbers, overlap, plan, probability, set};
@@ -243,7 +243,7 @@ fn configuration(arguments: &QuorumArguments) -> Result<Configuration, String> {
 
 fn text(report: &Report) -> String {
     let sets = |sets: &[Vec<u64>]| list(&sets.iter().map(|it| set(it)).collect::<Vec<_>>(), " ");
-    let downtime = |availability: f64| words::length((1.0 - availability) * YEAR);
+    let downtime = |availability: f64| quorum::words::length((1.0 - availability) * YEAR);
     let mut lines = vec![format!(
         "Fault tolerance: {} (best case: {})",
         count(report.fault_tolerance as u64, "server"),

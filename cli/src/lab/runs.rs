@@ -8,9 +8,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use raftworks_labs::experiment::{MEASURES, Measure};
-use raftworks_labs::limits::{self, Limit, Spent};
-use raftworks_labs::sample::Sample;
+use raftworks_labs::experiment::critical_path::{self, Limit, Spent};
+use raftworks_labs::experiment::metric::{MEASURES, Measure};
+use raftworks_labs::experiment::statistics::Sample;
 use raftworks_sim::Scenario;
 use raftworks_sim::trace::engine;
 use serde_json::{Value, json};
@@ -125,8 +125,10 @@ impl Runs {
         if !matches!(self.measure, Measure::Latency | Measure::Throughput) {
             return None;
         }
-        let count = self.seeds.count().min(limits::RUNS);
-        let spent = each(count, |run| limits::of_run(scenario, self.seeds.from + run));
+        let count = self.seeds.count().min(critical_path::RUNS);
+        let spent = each(count, |run| {
+            critical_path::of_run(scenario, self.seeds.from + run)
+        });
         Spent::sum(spent).limit(self.measure)
     }
 

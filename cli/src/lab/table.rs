@@ -1,7 +1,7 @@
 //! Formats measurements as text tables, CSV and JSON.
 
-use raftworks_labs::experiment::Measure;
-use raftworks_labs::sample::{Change, Sample};
+use raftworks_labs::experiment::metric::Measure;
+use raftworks_labs::experiment::statistics::{Change, Sample};
 use raftworks_view::escape;
 use raftworks_view::words;
 use serde_json::{Value, json};

@@ -8,11 +8,12 @@ use std::sync::Arc;
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use raftworks_sim::{PROTECTIONS, Property, Protection, Run, Scenario, Time};
-use raftworks_view::threats::{
+use raftworks_labs::security;
+use raftworks_labs::security::view::{
     Attacker, Evidence, Score, THREATS, Threat, Trial, claim, follow, missing, protect, score,
     try_out_from, view,
 };
+use raftworks_sim::{PROTECTIONS, Property, Protection, Run, Scenario, Time};
 use raftworks_view::words;
 use serde_json::{Value, json};
 
@@ -196,7 +197,7 @@ fn scenarios(arguments: &ThreatsArguments) -> Result<Vec<Protected>, String> {
 
 /// Formats the outcome of every attack at every protection level.
 fn matrix(rows: &[Row], levels: &[Protection]) -> String {
-    let words = words::threats();
+    let words = security::words::threats();
     let mut lines = Vec::new();
     let mut previous = None;
     for row in rows {
@@ -225,7 +226,7 @@ fn matrix(rows: &[Row], levels: &[Protection]) -> String {
 
 /// Formats one attack, with the reason for its outcome at each protection level.
 fn details(row: &Row, levels: &[Protection]) -> String {
-    let words = words::threats();
+    let words = security::words::threats();
     let mut out = String::new();
     let scenario = &row.scenarios[0];
     let texts = [&scenario.title, &scenario.about].into_iter();
@@ -287,7 +288,7 @@ fn alerts(runs: u64, scores: &[Score], as_json: bool) -> String {
         });
         return lines.collect();
     }
-    let words = words::threats();
+    let words = security::words::threats();
     let percent = |part: u64, whole: u64| match whole {
         0 => words::NO_VALUE.to_owned(),
         _ => format!("{}%", (100 * part + whole / 2) / whole),

@@ -1,7 +1,7 @@
 //! `raftworks plan timeouts`: recommends or evaluates election timeouts for a network.
 
 use clap::Args;
-use raftworks_labs::timeouts::{Conditions, DISKS, HEARTBEATS, ROUND_TRIPS, SERVERS};
+use raftworks_labs::failover::advice::{Conditions, DISKS, HEARTBEATS, ROUND_TRIPS, SERVERS};
 use raftworks_sim::Time;
 use raftworks_sim::scenario::{Us, parse_time};
 use serde_json::json;

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use raftworks_labs::experiment::{Dial, Setting};
-use raftworks_labs::search::tune;
-use raftworks_view::words;
+use raftworks_labs::experiment;
+use raftworks_labs::experiment::metric::{Dial, Setting};
+use raftworks_labs::performance::search::tune;
 use serde_json::{Value, json};
 
 use super::bench::{dial, invalid, measurable};
@@ -75,7 +75,7 @@ pub(crate) fn run(arguments: &TuneArguments) -> Result<u8, String> {
     } else {
         format!("Best settings: {}", kept.join("; "))
     };
-    let (name, _) = words::measured(measure);
+    let (name, _) = experiment::words::measured(measure);
     let runs = count(arguments.seeds.count(), "run");
     print(&format!(
         "{name}, {runs} per setting\n{}{best}\n{}",

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use raftworks_labs::worlds::{
+use raftworks_labs::crdt::comparison::{
     APPS, App, Counts, Outcome, Shown, Traffic, Verdicts, play, play_each_way,
 };
 use raftworks_sim::{Run, Scenario, ServerId, World};
@@ -192,7 +192,7 @@ pub(crate) fn text(outcome: &Outcome) -> String {
     row("Linearizable", |it| yes_or_no(it.is_linearizable));
     row("Digest", |it| it.digest.to_string());
     let mut out = table(&rows);
-    for conflict in raftworks_view::worlds::conflicts(outcome) {
+    for conflict in raftworks_labs::crdt::view::conflicts(outcome) {
         let _ = writeln!(out, "{conflict}");
     }
     out

@@ -6,14 +6,14 @@ use raftworks_sim::{Action, Rule, Run, Setting, World};
 
 use super::{Command, Kind, Offer, always, verbs};
 use crate::controls::{Effect, Input, Scope, controls};
-use crate::page::Change;
-use crate::{Selection, labs, scenarios, why, words};
+use crate::page::{Change, Room};
+use crate::{Selection, scenarios, why, words};
 
 /// Everything that can be found by a few letters at this moment.
-pub fn all(run: &Run, selection: Selection) -> Vec<Offer> {
-    let mut all = all_named(run, selection);
+pub fn all(run: &Run, selection: Selection, labs: fn(&World) -> Vec<Offer>) -> Vec<Offer> {
+    let mut all = all_named(run, selection, labs);
     if words::language() != words::Language::English {
-        let english = words::in_english(|| all_named(run, selection));
+        let english = words::in_english(|| all_named(run, selection, labs));
         for (offer, english) in all.iter_mut().zip(english) {
             offer.english = [&english.name, " ", english.also].concat();
         }
@@ -21,7 +21,7 @@ pub fn all(run: &Run, selection: Selection) -> Vec<Offer> {
     all
 }
 
-fn all_named(run: &Run, selection: Selection) -> Vec<Offer> {
+fn all_named(run: &Run, selection: Selection, labs: fn(&World) -> Vec<Offer>) -> Vec<Offer> {
     let world = run.world();
     let mut all: Vec<Offer> = verbs(world, selection);
     all.retain(|offer| matches!(offer.command, Command::Act(_)));
@@ -35,8 +35,14 @@ fn all_named(run: &Run, selection: Selection) -> Vec<Offer> {
     }
     all.extend(always());
     all.extend(of_cluster(run));
-    let is_new = |offer: &Offer| matches!(offer.command, Command::Page(Change::Lab(_)));
-    all.extend(labs::questions(world).into_iter().filter(is_new));
+    // The commands that open a lab follow the one that opens the Labs tab.
+    let opens_lab = |offer: &Offer| matches!(offer.command, Command::Page(Change::Room(_)));
+    let (openers, others): (Vec<Offer>, Vec<Offer>) = labs(world).into_iter().partition(opens_lab);
+    let labs_tab = Command::Page(Change::Room(Room::Labs));
+    let index = all.iter().position(|offer| offer.command == labs_tab);
+    let index = index.map_or(all.len(), |index| index + 1);
+    all.splice(index..index, openers);
+    all.extend(others);
     all.extend(Rule::all().into_iter().map(|rule| of_rule(world, rule)));
     let questions = why::questions(run, selection).into_iter();
     all.extend(questions.map(|question| Offer {

@@ -4,7 +4,7 @@ use super::*;
 use crate::run_of;
 
 fn everything(text: &str) -> Vec<Offer> {
-    all(&run_of(text, 1_000_000), Selection::Nothing)
+    all(&run_of(text, 1_000_000), Selection::Nothing, |_| Vec::new())
 }
 
 #[test]

@@ -9,7 +9,7 @@ use super::{
     Link, LinkError, Pairs, Source, Wanted, decode, number, pairs, shorten, source, value,
 };
 use crate::embedding::{CONTROLS, Clip, Controls, Embedding, VIEWS, View, find, seek_caption};
-use crate::{pace, words, worlds};
+use crate::{pace, words};
 
 /// The settings in the URL of an embed.
 #[derive(Clone, PartialEq, Debug)]
@@ -79,7 +79,7 @@ pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
         return Err(bad("end", &found, Wanted::TimeAfter(initial_us)));
     }
     let speed = match value(&pairs, "speed") {
-        None if has_worlds => pace::clamp_speed(worlds::speed(&scenario)),
+        None if has_worlds => pace::clamp_speed(pace::application_speed(&scenario)),
         None => pace::DEFAULT_SPEED,
         Some(text) => match thousandths(text) {
             Some(speed) if speed > 0 => pace::clamp_speed(f64::from(speed) / 1000.0),

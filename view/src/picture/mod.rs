@@ -18,7 +18,7 @@ mod painter;
 mod server;
 mod sides;
 pub mod sketch;
-pub(crate) mod style;
+pub mod style;
 pub mod svg;
 
 use std::ops::Range;

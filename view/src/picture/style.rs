@@ -26,7 +26,7 @@ pub(crate) fn of_clusters() -> String {
 }
 
 /// What charts need: the colours, and rules of their own.
-pub(crate) fn of_charts() -> String {
+pub fn of_charts() -> String {
     let (before, charts) = sheet();
     let colours = before.split("@layer picture {").next().unwrap_or_default();
     plain(&[colours, "/*", charts].concat())

@@ -25,10 +25,8 @@ mod events;
 mod extensions;
 mod help;
 mod inspector;
-mod labs;
 mod links;
 mod logs;
-mod measuring;
 mod members;
 mod names;
 mod notes;
@@ -42,18 +40,14 @@ mod picture;
 mod planned;
 mod player;
 mod properties;
-mod published;
 mod refusals;
 mod rules;
 pub mod situations;
 mod stage;
-mod threats;
-mod timeouts;
 mod traces;
 mod verdicts;
 mod violations;
 mod why;
-mod worlds;
 
 use std::cell::Cell;
 
@@ -67,10 +61,8 @@ pub use editor::*;
 pub use events::*;
 pub use help::*;
 pub use inspector::*;
-pub use labs::{length, may_fail, measured};
 pub use links::*;
 pub use logs::*;
-pub use measuring::{answers, limit};
 pub use members::*;
 pub use names::*;
 pub use options::*;
@@ -87,7 +79,6 @@ pub use player::{
 pub use properties::*;
 pub use refusals::why_skipped;
 pub use rules::*;
-pub use worlds::AppWords;
 
 pub use stage::*;
 pub use text::Sentence;
@@ -213,10 +204,8 @@ parts! {
     extensions: extensions::Extensions = en::events::EXTENSIONS,
     help: help::Help = en::page::HELP,
     inspector: inspector::Inspector = en::views::INSPECTOR,
-    labs: labs::Labs = en::labs::LABS,
     links: links::Links = en::views::LINKS,
     logs: logs::Logs = en::views::LOGS,
-    measuring: measuring::Measuring = en::measuring::MEASURING,
     members: members::Members = en::options::MEMBERS,
     names: names::Names = en::page::NAMES,
     notes: notes::Notes = en::events::NOTES,
@@ -230,18 +219,14 @@ parts! {
     planned: planned::Planned = en::events::PLANNED,
     player: player::Player = en::player::PLAYER,
     properties: properties::Properties = en::rules::PROPERTIES,
-    published: published::Published = en::published::PUBLISHED,
     refusals: refusals::Refusals = en::explanations::REFUSALS,
     rules: rules::Rules = en::rules::RULES,
     situations: situations::Situations = en::situations::SITUATIONS,
     stage: stage::Stage = en::views::STAGE,
-    threats: threats::Threats = en::threats::THREATS,
-    timeouts: timeouts::Timeouts = en::timeouts::TIMEOUTS,
     traces: traces::Traces = en::scenarios::TRACES,
     verdicts: verdicts::Verdicts = en::explanations::VERDICTS,
     violations: violations::Violations = en::explanations::VIOLATIONS,
     why: why::Why = en::explanations::WHY,
-    worlds: worlds::Worlds = en::worlds::WORLDS,
 }
 
 #[cfg(test)]

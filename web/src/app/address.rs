@@ -4,16 +4,16 @@ use std::cell::RefCell;
 use std::mem::{Discriminant, discriminant};
 use std::rc::Rc;
 
+use raftworks_labs::quorum::view::Asked;
+use raftworks_labs::security::view::Tested;
+use raftworks_labs::{LAB_ROOMS, LabParameters};
 use raftworks_view::command::Command;
-use raftworks_view::labs::Asked;
 use raftworks_view::link;
 use raftworks_view::page::{Change, Page, Room};
-use raftworks_view::threats::Tested;
 use yew::prelude::*;
 
 use crate::browser::{self, BRANCHES, Listener, Turns, UNDONE};
 use crate::player::{Notice, Pace, Player};
-use crate::rooms::lazy::Lazy;
 use crate::rooms::learn;
 use crate::ui::Ui;
 
@@ -35,7 +35,7 @@ struct Written {
 
 /// The room that the address asks for, and what it asks there, if that is yet to be read.
 pub(crate) fn place_in(fragment: &str) -> (Room, Change) {
-    let room = link::room(fragment).unwrap_or(Room::Explore);
+    let room = link::room(fragment, &LAB_ROOMS).unwrap_or(Room::Explore);
     let lab_query = room.is_in(Room::Labs).then(|| fragment.into());
     (room, Change::Follow(lab_query))
 }
@@ -43,7 +43,7 @@ pub(crate) fn place_in(fragment: &str) -> (Room, Change) {
 /// Opens what the address says, or tells what is wrong with it. A room alone is entered with the
 /// cluster that is there, or with the one that newcomers see.
 pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
-    if !link::names_room_alone(fragment) {
+    if !link::names_room_alone(fragment, &LAB_ROOMS) {
         player.open_fragment(fragment)?;
         if link::plays(fragment) {
             player.after_replay(learn::begin);
@@ -58,11 +58,11 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
 
 /// Keeps the address up to date, and follows it when the reader goes back or forward.
 #[hook]
-pub(crate) fn use_address(ui: &Ui, lazy: Option<Lazy>) {
+pub(crate) fn use_address(ui: &Ui) {
     let written = use_mut_ref(Written::default);
     let turns = use_mut_ref(Turns::default);
     let place = use_mut_ref(Place::default);
-    let lab_query = lazy.map_or(String::new(), |lazy| (lazy.lab_query)(&ui.page));
+    let lab_query = ui.page.lab_query().to_owned();
     *place.borrow_mut() = Place {
         page: Rc::clone(&ui.page),
         lab_query: lab_query.clone(),
@@ -153,8 +153,8 @@ fn write(player: &Player, Place { page, lab_query }: &Place, written: &Rc<RefCel
         player.generation(),
         actions,
         page.room,
-        discriminant(&page.asked),
-        page.tested,
+        discriminant(&Asked::of(page)),
+        Tested::of(page),
     );
     let is_new = written.step.is_some_and(|before| before != step);
     browser::set_fragment(&fragment, is_new);

@@ -3,7 +3,7 @@
 
 use raftworks_view::command::{Command, always};
 use raftworks_view::escape;
-use raftworks_view::link::{decode, from_start, in_room, lab_query};
+use raftworks_view::link::{decode, from_start, in_room};
 use raftworks_view::page::{Change, Dialog, Room};
 use raftworks_view::words;
 use web_sys::{HtmlDialogElement, HtmlInputElement};
@@ -146,7 +146,7 @@ fn Share(ui: &Ui) -> Html {
     let bare = use_memo((), |()| ui.player.link());
     let link = use_memo((), |()| match bare.split_once('#') {
         Some((address, moment)) if ui.page.room.is_in(Room::Labs) => {
-            let moment = in_room(ui.page.room, &lab_query(&ui.page), moment);
+            let moment = in_room(ui.page.room, ui.page.lab_query(), moment);
             [address, "#", &moment].concat()
         }
         _ => (*bare).clone(),

@@ -18,7 +18,8 @@ pub(crate) fn Find(ui: &Ui) -> Html {
     let typed = use_state_eq(browser::typed_ahead);
     let chosen = use_state_eq(|| 0_usize);
     let all = use_memo((), |()| {
-        ui.player.with(|run, _| all(run, ui.page.selection))
+        ui.player
+            .with(|run, _| all(run, ui.page.selection, raftworks_labs::commands))
     });
     let found = found(&all, &typed);
     let last = found.len().saturating_sub(1);

@@ -1,10 +1,10 @@
 //! Saves the picture of this moment as a file, for slides and documents.
 
+use raftworks_labs::crdt::view as crdt;
 use raftworks_sim::Time;
 use raftworks_view::command::File;
 use raftworks_view::picture::Room;
 use raftworks_view::picture::film::{Cut, Subject, film};
-use raftworks_view::worlds;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, HtmlImageElement};
@@ -20,9 +20,9 @@ pub(crate) fn save_picture(player: &Player, subject: Subject, file: File) {
     let svg = player.with(|run, head| {
         let now = Time(head.time_us);
         if subject == Subject::Cluster
-            && let Some(both) = worlds::outcome(run)
+            && let Some(both) = crdt::outcome(run)
         {
-            return worlds::draw(&worlds::view(&both, now), SIZE).to_svg(&run.scenario().title);
+            return crdt::draw(&crdt::view(&both, now), SIZE).to_svg(&run.scenario().title);
         }
         let cut = Cut {
             subject,

@@ -254,7 +254,7 @@ mod tests {
 
     #[test]
     fn harm_waits_until_the_sentence_was_read() {
-        let text = raftworks_view::threats::Threat::VotesTwice.text();
+        let text = raftworks_labs::security::view::Threat::VotesTwice.text();
         let player = Player::new();
         player.open_text(text).unwrap();
         player.set_pace(Pace::Reading);

@@ -5,23 +5,23 @@
 
 use std::rc::Rc;
 
+use raftworks_labs::quorum::view::{Asked, Known, LabView};
 use raftworks_sim::why::Question;
 use raftworks_sim::{Rule, Run, World};
 use raftworks_view::broken::{Broken, broken};
 use raftworks_view::command::{Command, File};
 use raftworks_view::inspector::{About, about};
-use raftworks_view::labs::{Asked, Known, LabView};
-use raftworks_view::page::{Change, Page, Room};
+use raftworks_view::page::Change;
 use raftworks_view::picture::film::Subject;
 use raftworks_view::report::{Reporter, report};
 use raftworks_view::why::{AnswerView, questions};
 use raftworks_view::{Playhead, Selection};
 use yew::prelude::*;
 
-use crate::panels;
 use crate::player::Player;
-use crate::rooms::{break_it, elections, failure, figure, labs, speed, threats, timeouts, worlds};
+use crate::rooms::{break_it, failure};
 use crate::ui::Ui;
+use crate::{labs, panels};
 
 /// The ways into what is fetched later, and the only ones: what is called by its
 /// own name is part of the first download.
@@ -59,8 +59,6 @@ pub(crate) struct Lazy {
     pub(crate) laboratory: fn(&Ui) -> Html,
     /// An application with Raft and without, in an embed.
     pub(crate) worlds: fn(&Ui) -> Html,
-    /// What the reader asks in a laboratory, for a link.
-    pub(crate) lab_query: fn(&Page) -> String,
     /// Does a job, and tells how it stands.
     pub(crate) work: fn(order: &str, tell: &Tell<'_>),
     /// Saves the picture.
@@ -91,19 +89,11 @@ fn all() -> Lazy {
         tell_failure: failure::tell_failure,
         break_it: break_it::room,
         take_away: break_it::take_away,
-        what_if: raftworks_view::labs::lab,
-        labs: labs::room,
-        worlds: worlds::room,
-        laboratory: |ui| match ui.page.room {
-            Room::Speed => speed::room(ui),
-            Room::Timeouts => timeouts::room(ui),
-            Room::Figure16 => figure::room(ui),
-            Room::Worlds => worlds::room(ui),
-            Room::Threats => threats::room(ui),
-            _ => elections::room(ui),
-        },
-        lab_query: raftworks_view::link::lab_query,
-        work: raftworks_view::job::work,
+        what_if: raftworks_labs::quorum::view::lab,
+        labs: labs::quorum::room,
+        worlds: labs::crdt::room,
+        laboratory: labs::page,
+        work: raftworks_labs::worker::work,
         save: panels::save_picture,
     }
 }

@@ -1,7 +1,7 @@
 //! `raftworks bench --preset`: reproduces a published experiment and compares the results.
 
-use raftworks_labs::bench::{Line, Outcome, Preset, Verdict};
-use raftworks_view::published::chart;
+use raftworks_labs::failover::presets::{Line, Outcome, Preset, Verdict};
+use raftworks_labs::failover::reproduction::chart;
 use serde_json::Value;
 
 use super::{BenchArguments, SIZE, draw};

@@ -39,19 +39,14 @@ mod broken;
 mod controls;
 mod events;
 mod explanations;
-mod labs;
-mod measuring;
 mod options;
 mod page;
 mod player;
-mod published;
 mod rules;
 mod scenarios;
 mod situations;
 mod threats;
-mod timeouts;
 mod views;
-mod worlds;
 
 use super::Words;
 
@@ -69,11 +64,9 @@ pub(super) static WORDS: Words = Words {
     controls: controls::CONTROLS,
     help: page::HELP,
     inspector: views::INSPECTOR,
-    labs: labs::LABS,
     links: views::LINKS,
     logs: views::LOGS,
     parse_errors: scenarios::PARSE_ERRORS,
-    measuring: measuring::MEASURING,
     members: options::MEMBERS,
     names: page::NAMES,
     notes: events::NOTES,
@@ -86,16 +79,12 @@ pub(super) static WORDS: Words = Words {
     player: player::PLAYER,
     properties: rules::PROPERTIES,
     panels: views::PANELS,
-    published: published::PUBLISHED,
     refusals: explanations::REFUSALS,
     rules: rules::RULES,
     situations: situations::SITUATIONS,
     stage: views::STAGE,
-    threats: threats::THREATS,
-    timeouts: timeouts::TIMEOUTS,
     traces: scenarios::TRACES,
     verdicts: explanations::VERDICTS,
     violations: explanations::VIOLATIONS,
     why: explanations::WHY,
-    worlds: worlds::WORLDS,
 };

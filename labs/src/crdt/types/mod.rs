@@ -1,0 +1,43 @@
+//! Conflict-free replicated data types (CRDTs): values that each replica updates without
+//! coordination, and that converge once every replica has seen every update.
+//!
+//! Each update returns a *delta*, a small value of the same type that other replicas merge.
+//! [`sync`] has the protocols that deliver updates. The merge laws are property tests in
+//! `tests.rs`.
+
+#![allow(
+    clippy::return_self_not_must_use,
+    reason = "a change is made whether its delta is sent or not"
+)]
+
+mod bounded;
+mod counter;
+mod dots;
+mod register;
+pub mod sync;
+
+pub use bounded::BoundedCounter;
+pub use counter::{GCounter, PnCounter};
+pub use dots::{AddWinsSet, Keyed};
+pub use register::LwwRegister;
+
+/// A state-based CRDT. Merging is commutative, associative and idempotent.
+pub trait Merge: Clone + PartialEq {
+    /// Merges another replica's state into this one.
+    fn merge(&mut self, other: &Self);
+
+    /// Returns whether merging `other` would change nothing.
+    fn knows(&self, other: &Self) -> bool {
+        let mut both = self.clone();
+        both.merge(other);
+        both == *self
+    }
+
+    /// Returns the join decomposition: the smallest values that merge to this one.
+    fn parts(&self) -> Vec<Self> {
+        vec![self.clone()]
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,404 @@
+//! The laboratory of two worlds, as it is shown: the same requests with Raft and without, side
+//! by side at one moment.
+
+mod picture;
+mod verdicts;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+pub use crate::crdt::comparison::{App, Outcome};
+use crate::crdt::comparison::{Counts, Cut, Shown, play};
+use raftworks_sim::{ClientId, Run, ServerId, Time};
+
+pub use picture::draw;
+pub use verdicts::conflicts;
+
+use crate::crdt::words::{self, AppWords};
+use raftworks_view::narration::reading_ms;
+use raftworks_view::pace::APPLICATION_PLAYBACK_S;
+use raftworks_view::words::situations::{capital, number};
+
+/// The applications in the order of the room: one that needs Raft, then one that does not.
+pub const ORDER: [App; 6] = [
+    App::Bank,
+    App::Likes,
+    App::Name,
+    App::Seats,
+    App::Cart,
+    App::Configuration,
+];
+
+/// What the room says and draws at a moment.
+#[derive(Clone, PartialEq, Debug)]
+pub struct WorldsView {
+    /// The application, in a few words.
+    pub app: &'static str,
+    /// What has come of it by now.
+    pub headline: &'static str,
+    /// Why, or what is about to happen.
+    pub more: String,
+    /// The same facts of both worlds.
+    pub rows: Vec<Row>,
+    /// What is true of them in the end.
+    pub verdicts: Vec<Row>,
+    /// What has to be put right then.
+    pub conflicts: Vec<String>,
+    /// What there is to see: with Raft, and without.
+    pub worlds: [WorldView; 2],
+    /// Whether the network is cut now.
+    pub is_cut: bool,
+    /// Whether both sides have asked: nothing new comes until the network is mended.
+    pub is_told: bool,
+    /// Whether all has been told.
+    pub is_over: bool,
+    /// The next application, and what its button says.
+    pub next: (App, &'static str),
+}
+
+/// A line of facts.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Row {
+    /// What it is about.
+    pub name: String,
+    /// What is so with Raft, and without.
+    pub cells: [Fact; 2],
+}
+
+/// A fact, and whether it breaks the application's own rule.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Fact {
+    /// In a few words.
+    pub text: String,
+    /// Whether that must not be.
+    pub is_bad: bool,
+}
+
+/// One world at a moment.
+#[derive(Clone, PartialEq, Debug)]
+pub struct WorldView {
+    /// What it is called.
+    pub name: &'static str,
+    /// What each server shows, for each side of the cut.
+    pub sides: Vec<Vec<Fact>>,
+    /// What each side is told.
+    pub told: Vec<Fact>,
+}
+
+/// Where the run is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Stage {
+    Before,
+    Cut,
+    /// Both sides have asked: that is where the worlds differ.
+    Asked,
+    Mended,
+    After,
+}
+
+/// A page stands still while both worlds are computed: so many events it bears, and requests.
+const MOST_EVENTS: u64 = 100_000;
+const MOST_REQUESTS: usize = 500;
+
+/// Both worlds of a run with an application, unless that takes too long for a page.
+pub fn outcome(run: &Run) -> Option<Outcome> {
+    let (app, until) = (App::of(run.scenario())?, run.scenario().until);
+    let again = Run::replay(
+        Arc::clone(run.scenario()),
+        run.seed(),
+        run.actions().to_vec(),
+    );
+    let mut trial = again.fork();
+    while trial.next_time().is_some_and(|time| time <= until) && trial.step_forward().is_some() {
+        if trial.moment() > MOST_EVENTS {
+            return None;
+        }
+    }
+    (trial.world().history().records().count() <= MOST_REQUESTS).then(|| play(app, again))
+}
+
+/// Both worlds at a moment.
+pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
+    let (words, place) = (words::worlds(), place_of(outcome.app));
+    let (app, next) = (&words.apps.of(outcome.app), (place + 1) % ORDER.len());
+    let stage = stage(outcome, now);
+    let (headline, more) = sentence(outcome, stage);
+    let (counts, is_cut_now) = (outcome.counts_by(now), is_cut(outcome.cut.as_ref(), now));
+    let told = |side: usize, world: usize| {
+        let counts = counts.get(side).map(|(_, counts)| counts[world]);
+        Fact {
+            text: told(app, counts.unwrap_or_default(), is_cut_now),
+            is_bad: has_conflict(outcome, world, now, side_of(outcome.cut.as_ref(), side)),
+        }
+    };
+    let sides = outcome.cut.iter().flat_map(|cut| &cut.sides).enumerate();
+    let row = |(side, servers): (usize, &Vec<ServerId>)| Row {
+        name: capital(&match servers.len() {
+            1 => words.side_of_one.to_owned(),
+            count => words.side.with([&number(count)]),
+        }),
+        cells: [told(side, 0), told(side, 1)],
+    };
+    let mut rows: Vec<Row> = sides.map(row).collect();
+    let agreed = [0, 1].map(|world| agreed(outcome, world, now));
+    let do_all_agree = agreed.iter().all(Option::is_some);
+    let not_yet = Fact {
+        text: words.not_yet.to_owned(),
+        is_bad: false,
+    };
+    rows.push(Row {
+        name: words.agree_on.to_owned(),
+        cells: agreed.map(|fact| fact.unwrap_or_else(|| not_yet.clone())),
+    });
+    WorldsView {
+        app: app.is,
+        headline,
+        more,
+        rows,
+        verdicts: verdicts::rows(outcome),
+        conflicts: conflicts(outcome),
+        worlds: [(0, words.with_raft), (1, words.without)].map(|(world, name)| WorldView {
+            name,
+            sides: sides_of(outcome)
+                .iter()
+                .map(|side| servers(outcome, world, now, side))
+                .collect(),
+            told: (0..counts.len()).map(|side| told(side, world)).collect(),
+        }),
+        is_cut: is_cut_now,
+        is_told: stage == Stage::Asked,
+        // While people go on asking, some server always lacks something.
+        is_over: stage == Stage::After
+            && now >= end(outcome)
+            && (do_all_agree || !have_converged(outcome)),
+        next: if headline == words.in_time {
+            (outcome.app, words.again)
+        } else {
+            (ORDER[next], words.apps.of(ORDER[next]).go)
+        },
+    }
+}
+
+/// What is said. An application's own sentences are for runs of which they are true.
+fn sentence(outcome: &Outcome, stage: Stage) -> (&'static str, String) {
+    let words = words::worlds();
+    let (app, without) = (words.apps.of(outcome.app), &outcome.verdicts[1]);
+    let askers: Vec<u32> = outcome.courses[1]
+        .requests
+        .iter()
+        .map(|it| it.wish.client.0)
+        .collect();
+    let sides = sides_of(outcome);
+    let are_rivals = app.gets.is_some() && askers.starts_with(&[1, 2]);
+    let is_usual = sides.len() == 2 && (are_rivals || app.gets.is_none() && !askers.is_empty());
+    let shows_it = is_usual
+        && if are_rivals {
+            askers.len() == 2 && !without.rule_held
+        } else {
+            without.rule_held
+        };
+    let (headline, more) = match stage {
+        Stage::Before if is_usual => {
+            return (
+                app.before,
+                words.soon.with([&sides[0].len(), &sides[1].len()]),
+            );
+        }
+        Stage::Before => (words.same_requests, words.the_difference),
+        Stage::Asked if shows_it => (app.during, words.the_difference),
+        Stage::Cut | Stage::Asked => (words.is_cut, words.the_difference),
+        Stage::Mended => (words.is_mended, words.the_difference),
+        Stage::After if !without.converged && without.conflicts.is_empty() => {
+            (words.not_equal, words.the_difference)
+        }
+        Stage::After if shows_it && without.converged => (app.after, app.lesson),
+        Stage::After if !without.rule_held => {
+            let first = conflicts(outcome).into_iter().next();
+            return (words.rule_broken, first.unwrap_or_default());
+        }
+        Stage::After if is_usual => (words.in_time, words.nothing_lost),
+        Stage::After => (words.rule_held, words.nothing_lost),
+    };
+    (headline, more.to_owned())
+}
+
+/// When each sentence begins, in microseconds, and how long it takes to read what is new in it.
+pub fn cues(outcome: &Outcome) -> Vec<(u64, f64)> {
+    let cut = outcome.cut.iter().flat_map(|cut| {
+        let read = cut.from.after_us(passed_us(outcome.until, CUT_S));
+        [Some(cut.from), Some(read), cut.until]
+    });
+    let answers = outcome.courses[1].requests.iter().map(|it| it.told_at);
+    let mut times: BTreeSet<Time> = cut.chain(answers).flatten().collect();
+    times.extend([Time(0), decided_at(outcome)]);
+    let (mut cues, mut before) = (Vec::new(), ("", String::new()));
+    for time in times {
+        let said = sentence(outcome, stage(outcome, time));
+        if said != before {
+            let more = if said.1 == before.1 { "" } else { &said.1 };
+            cues.push((time.0, reading_ms(&[said.0, more].join(" "))));
+            before = said;
+        }
+    }
+    cues
+}
+
+/// The servers on each side of the cut; without one, all of them.
+fn sides_of(outcome: &Outcome) -> Vec<Vec<ServerId>> {
+    let last = outcome.courses[1].shown.iter().map(|it| it.1.0).max();
+    let all = || vec![(1..=last.unwrap_or(0)).map(ServerId).collect()];
+    outcome
+        .cut
+        .as_ref()
+        .map_or_else(all, |cut| cut.sides.clone())
+}
+
+fn have_converged(outcome: &Outcome) -> bool {
+    outcome.verdicts.iter().all(|it| it.converged)
+}
+
+fn place_of(app: App) -> usize {
+    ORDER.iter().position(|other| *other == app).unwrap_or(0)
+}
+
+/// How long it stands at least that the network is cut.
+const CUT_S: u64 = 2;
+/// How long the last sentence stands before time stops.
+const LAST_S: u64 = 4;
+
+/// How much virtual time passes in so many seconds of the reader.
+fn passed_us(until: Time, seconds: u64) -> u64 {
+    until.0 * seconds / APPLICATION_PLAYBACK_S
+}
+
+/// From when on it can be told how it ended.
+fn decided_at(outcome: &Outcome) -> Time {
+    let [with_raft, without] = &outcome.courses;
+    let agreed = with_raft.agreed_at.zip(without.agreed_at);
+    // Where requests can be in conflict, the last one may still be.
+    let may_conflict = words::worlds().apps.of(outcome.app).gets.is_some();
+    let done = without
+        .requests
+        .iter()
+        .filter_map(|it| it.told_at.filter(|_| may_conflict));
+    done.fold(agreed.map_or(outcome.until, |(a, b)| a.max(b)), Time::max)
+}
+
+fn end(outcome: &Outcome) -> Time {
+    decided_at(outcome).after_us(passed_us(outcome.until, LAST_S))
+}
+
+fn is_cut(cut: Option<&Cut>, now: Time) -> bool {
+    let until = |cut: &Cut| cut.until.unwrap_or(Time(u64::MAX));
+    cut.is_some_and(|cut| (cut.from..until(cut)).contains(&now))
+}
+
+fn stage(outcome: &Outcome, now: Time) -> Stage {
+    if now >= decided_at(outcome) {
+        return Stage::After;
+    }
+    if outcome.cut.as_ref().is_none_or(|cut| now < cut.from) {
+        return Stage::Before;
+    }
+    let counts = outcome.counts_by(now);
+    let have_all_asked = counts.iter().all(|(_, [_, without])| without.accepted > 0);
+    let is_cut_read = outcome
+        .cut
+        .as_ref()
+        .is_none_or(|cut| now >= cut.from.after_us(passed_us(outcome.until, CUT_S)));
+    if have_all_asked && is_cut_read {
+        Stage::Asked
+    } else if is_cut(outcome.cut.as_ref(), now) {
+        Stage::Cut
+    } else {
+        Stage::Mended
+    }
+}
+
+/// The servers of a side of the cut.
+fn side_of(cut: Option<&Cut>, side: usize) -> &[ServerId] {
+    let side = cut.and_then(|cut| cut.sides.get(side));
+    side.map_or(&[], Vec::as_slice)
+}
+
+/// Whether something was done by now, at one of these servers, that has to be put right.
+fn has_conflict(outcome: &Outcome, world: usize, now: Time, servers: &[ServerId]) -> bool {
+    let course = &outcome.courses[world];
+    let mut conflicts = outcome.verdicts[world].conflicts.iter();
+    conflicts.any(|request| {
+        let request = &course.requests[*request];
+        let is_done = request
+            .effect
+            .as_ref()
+            .is_some_and(|effect| effect.at <= now);
+        is_done && servers.contains(&request.near)
+    })
+}
+
+/// What those were told who asked at one side.
+fn told(app: &AppWords, counts: Counts, is_cut: bool) -> String {
+    let words = words::worlds();
+    match (counts.waiting, counts.accepted, counts.refused) {
+        (0, 0, 0) => words.nobody.to_owned(),
+        (0, 0, _) => words.refused.to_owned(),
+        (0, 1, _) if app.gets.is_some() => app.gets.unwrap_or_default().to_owned(),
+        (0, done, _) => words.answered.with([&done]),
+        (1, ..) if is_cut => words.waits.to_owned(),
+        (waiting, ..) if is_cut => words.wait.with([&waiting]),
+        (1, ..) if counts.refused_late > 0 => words.waited_in_vain.to_owned(),
+        (1, ..) => words.waited.to_owned(),
+        (waiting, ..) if counts.refused_late > 0 => words
+            .have_waited_in_vain
+            .with([&waiting, &counts.refused_late]),
+        (waiting, ..) => words.have_waited.with([&waiting]),
+    }
+}
+
+fn servers(outcome: &Outcome, world: usize, now: Time, ids: &[ServerId]) -> Vec<Fact> {
+    let course = &outcome.courses[world];
+    let (has_ended, sides) = (now >= decided_at(outcome), sides_of(outcome));
+    let fact = |id: ServerId| {
+        let mut own = sides.iter().filter(|side| side.contains(&id) || has_ended);
+        Fact {
+            text: course.shown_at(id, now).map(shown).unwrap_or_default(),
+            is_bad: own.any(|side| has_conflict(outcome, world, now, side)),
+        }
+    };
+    ids.iter().copied().map(fact).collect()
+}
+
+/// What all servers show, if that is the same.
+fn agreed(outcome: &Outcome, world: usize, now: Time) -> Option<Fact> {
+    let servers = servers(outcome, world, now, &outcome.verdicts[world].servers);
+    let first = servers.first().cloned().unwrap_or_default();
+    let is_same = servers.iter().all(|server| server.text == first.text);
+    (is_same && !is_cut(outcome.cut.as_ref(), now)).then_some(first)
+}
+
+fn person(client: ClientId) -> String {
+    // The first client is the reader.
+    let place = (client.0 as usize).checked_sub(1);
+    let person = place.and_then(|place| words::worlds().people.get(place));
+    person.map_or_else(|| words::client_name(client.0), |name| (*name).to_owned())
+}
+
+fn shown(value: &Shown) -> String {
+    let words = words::worlds();
+    match value {
+        Shown::Number(number) => number.to_string(),
+        Shown::Money(money) => {
+            let sign = if *money < 0 { "\u{2212}" } else { "" };
+            words
+                .money
+                .with([&format!("{sign}{}", money.unsigned_abs())])
+        }
+        Shown::Of(clients) => match &clients[..] {
+            [] => words.nobody.to_owned(),
+            [one] => person(*one),
+            _ => words.both.to_owned(),
+        },
+    }
+}
+
+#[cfg(test)]
+mod tests;

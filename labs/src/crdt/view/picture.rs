@@ -1,0 +1,171 @@
+//! Both worlds as a picture: beside each other, or one below the other where there is less
+//! room. Servers stand on a ring, side after side of the cut, the first one on top.
+
+use std::f64::consts::TAU;
+
+use super::{Fact, WorldView, WorldsView};
+use crate::crdt::words;
+use crate::experiment::charts::Chart;
+use raftworks_view::fixed::tenths;
+use raftworks_view::picture::Point;
+use raftworks_view::picture::svg::{Anchor, Drawing};
+
+/// Of more servers than this, each side shows its first ones.
+const MOST_SERVERS: usize = 9;
+/// The size in which one world is drawn as it was designed.
+const DESIGNED: (f64, f64) = (400.0, 520.0);
+
+/// Draws them in a place of this size.
+pub fn draw(view: &WorldsView, (width, height): (f64, f64)) -> Chart {
+    let mut drawing = Drawing::default();
+    if width < 1.0 || height < 1.0 {
+        return Chart::new(view.headline, drawing, (width, height));
+    }
+    let is_tall = width < 500.0 && height > width;
+    let (across, down) = if is_tall {
+        (width, height / 2.0)
+    } else {
+        (width / 2.0, height)
+    };
+    for (place, world) in view.worlds.iter().enumerate() {
+        let place = place as f64;
+        let corner = if is_tall {
+            Point {
+                x: 0.0,
+                y: place * down,
+            }
+        } else {
+            Point {
+                x: place * across,
+                y: 0.0,
+            }
+        };
+        let area = Area {
+            corner,
+            width: across,
+            height: down,
+        };
+        area.draw(world, view.is_cut, &mut drawing);
+    }
+    let (from, to) = if is_tall {
+        ((24.0, down), (width - 24.0, down))
+    } else {
+        ((across, 32.0), (across, height - 32.0))
+    };
+    let at = |(x, y): (f64, f64)| Point { x, y };
+    drawing.line("between", at(from), at(to));
+    Chart::new(view.headline, drawing, (width, height))
+}
+
+/// Where one world is drawn.
+struct Area {
+    corner: Point,
+    width: f64,
+    height: f64,
+}
+
+impl Area {
+    fn draw(&self, world: &WorldView, is_cut: bool, drawing: &mut Drawing) {
+        let scale = (self.width / DESIGNED.0).min(self.height / DESIGNED.1);
+        let scale = scale.clamp(0.5, 1.3);
+        // Above the ring stand the name and what one side is told, below it the other.
+        let free = self.height / 2.0 - 34.0 - 37.0 * scale;
+        let radius = (self.width * 0.34)
+            .min(self.height * 0.28)
+            .min(free)
+            .max(20.0);
+        let middle = self.corner.plus(self.width / 2.0, self.height / 2.0 + 10.0);
+        let head = self
+            .corner
+            .plus(24.0 * scale.min(1.0), 8.0 + 28.0 * scale.min(1.0));
+        drawing.text(
+            "world",
+            head,
+            19.0 * scale.max(0.8),
+            Anchor::Start,
+            world.name,
+        );
+        let all: usize = world.sides.iter().map(Vec::len).sum();
+        let shown = |side: &Vec<Fact>| {
+            (side.len() * MOST_SERVERS / all.max(1))
+                .max(1)
+                .min(side.len())
+        };
+        let counts: Vec<usize> = world.sides.iter().map(shown).collect();
+        let step = TAU / counts.iter().sum::<usize>().max(2) as f64;
+        let size = (37.0 * scale).min(radius * (step / 2.0).sin() * 0.95);
+        let on_ring = |angle: f64, far: f64| middle.plus(far * angle.sin(), -far * angle.cos());
+        // Clockwise from the top.
+        let mut angle = -step * counts.first().copied().unwrap_or(0) as f64 / 2.0;
+        let mut borders = Vec::new();
+        for (side, count) in world.sides.iter().zip(counts) {
+            borders.push(on_ring(angle, radius * 1.3));
+            for server in &side[..count] {
+                purse(server, on_ring(angle + step / 2.0, radius), size, drawing);
+                angle += step;
+            }
+        }
+        if is_cut {
+            drawing.path("divides", &cut(&borders, middle), None);
+        }
+        if borders.len() != 2 {
+            return;
+        }
+        let notes = [
+            -radius - size - 10.0 * scale,
+            radius + size + 10.0 + 14.0 * scale,
+        ];
+        let nothing = words::worlds().nobody;
+        let told = world.told.iter().zip(notes);
+        for (told, down) in told.filter(|(told, _)| told.text != nothing) {
+            let at = middle.plus(0.0, down);
+            drawing.text(
+                class("told", told),
+                at,
+                (15.0 * scale).max(13.0),
+                Anchor::Middle,
+                &told.text,
+            );
+        }
+    }
+}
+
+/// A server, with what it shows.
+fn purse(server: &Fact, at: Point, radius: f64, drawing: &mut Drawing) {
+    drawing.circle(class("purse", server), at, radius, None);
+    // A long word must stay inside.
+    let part = if server.text.chars().count() > 5 {
+        0.4
+    } else {
+        0.49
+    };
+    let size = (radius * part).max(11.0);
+    drawing.text(
+        class("holds", server),
+        at.plus(0.0, size / 3.0),
+        size,
+        Anchor::Middle,
+        &server.text,
+    );
+}
+
+/// One curve between two sides; between more, a line from the middle to each border.
+fn cut(borders: &[Point], middle: Point) -> String {
+    let at = |point: &Point| format!("{} {}", tenths(point.x), tenths(point.y));
+    if let [left, right] = borders {
+        return format!("M{}Q{} {}", at(left), at(&middle), at(right));
+    }
+    let spokes = borders
+        .iter()
+        .map(|end| ["M", &at(&middle), "L", &at(end)].concat());
+    spokes.collect()
+}
+
+fn class(name: &'static str, fact: &Fact) -> &'static str {
+    match (name, fact.is_bad) {
+        ("purse", true) => "purse is-bad",
+        ("holds", true) => "holds is-bad",
+        ("told", true) => "told is-bad",
+        (name, _) => name,
+    }
+}

@@ -1,0 +1,66 @@
+//! The parameters of a lab, and how they are kept in the page state and in URLs.
+
+use std::rc::Rc;
+
+use raftworks_sim::World;
+use raftworks_view::link::{self, LinkError, Pairs, Wanted};
+use raftworks_view::page::{Change, LabState, Page, Room};
+
+/// The name of the main URL parameter of every lab.
+pub(crate) const ASK: &str = "ask";
+
+/// The inputs that the user can set in a lab.
+pub trait LabParameters: Default + Clone + PartialEq + 'static {
+    /// The lab that these parameters belong to.
+    const ROOM: Room;
+
+    /// Returns the names and values of the URL parameters.
+    fn to_query(&self) -> Vec<(&'static str, String)>;
+
+    /// Parses the URL parameters and validates them against the cluster in `world`. Returns
+    /// `None` to leave the lab as it is.
+    fn from_query(query: &Pairs, world: &World) -> Result<Option<Self>, LinkError>;
+
+    /// Returns the parameters that are set on this page.
+    fn of(page: &Page) -> Self {
+        let state = page.lab_state(Self::ROOM);
+        let parameters = state.and_then(|state| state.parameters.downcast_ref());
+        parameters.cloned().unwrap_or_default()
+    }
+
+    /// Wraps the parameters for the page state.
+    fn into_state(self) -> LabState {
+        let query = if self == Self::default() {
+            String::new()
+        } else {
+            link::query(&self.to_query())
+        };
+        LabState {
+            room: Self::ROOM,
+            query,
+            parameters: Rc::new(self),
+        }
+    }
+
+    /// Returns the page change that sets these parameters.
+    fn into_change(self) -> Change {
+        Change::Lab(self.into_state())
+    }
+}
+
+/// The invalid part of a URL parameter, and what was expected instead.
+pub(crate) type InvalidValue<'a> = (&'a str, Wanted);
+
+/// Parses the URL parameter `name`, if it is present.
+pub(crate) fn parse_parameter<'a, T>(
+    query: &'a Pairs,
+    name: &str,
+    parse: impl FnOnce(&'a str) -> Result<T, InvalidValue<'a>>,
+) -> Result<Option<T>, LinkError> {
+    let parsed = link::value(query, name).map(parse).transpose();
+    parsed.map_err(|(found, expected)| LinkError::BadPart {
+        name: name.to_owned(),
+        found: link::shorten(found),
+        expected,
+    })
+}

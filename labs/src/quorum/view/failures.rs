@@ -1,0 +1,133 @@
+//! How many may fail? The reader takes servers off, in thought, and cuts links.
+
+use crate::quorum::overlap::recounted;
+use crate::quorum::tolerance::TooMany;
+use raftworks_sim::outlook::Outlook;
+use raftworks_sim::{Action, Configuration, Host, Selector, ServerId, World};
+
+use super::{Asked, Button, Facts, Known, LabView, Turned, risk};
+use crate::parameters::LabParameters;
+use crate::quorum::words::{self, situations};
+use raftworks_view::command::Command;
+use raftworks_view::picture::Imagined;
+
+/// What makes it so.
+fn actions(world: &World, turned: &Turned) -> Vec<Action> {
+    let servers = turned.servers.iter().filter_map(|&id| {
+        let (host, it) = (world.host(id)?, Selector::Server(id));
+        Some(match (host.is_up(), host.is_paused()) {
+            (false, _) => Action::Restart(it),
+            (true, true) => Action::Resume(it),
+            (true, false) => Action::Crash(it),
+        })
+    });
+    let links = turned.links.iter().map(|&(from, to)| {
+        let is_cut = world.link(from, to).is_some_and(|link| link.cut);
+        let (from, to) = (Selector::Server(from), Selector::Server(to));
+        if is_cut {
+            Action::Restore { from, to }
+        } else {
+            Action::Cut { from, to }
+        }
+    });
+    servers.chain(links).collect()
+}
+
+/// How the cluster would stand.
+pub(super) fn view(
+    world: &World,
+    configuration: &Configuration,
+    turned: &Turned,
+    known: &Known,
+) -> LabView {
+    let (words, actions) = (words::quorum(), actions(world, turned));
+    // Tried on a copy, so that the simulator itself says what comes of it.
+    let tried = (!actions.is_empty()).then(|| {
+        let mut tried = world.clone();
+        for action in &actions {
+            tried.act(tried.now(), action.clone());
+        }
+        tried
+    });
+    let tried = tried.as_ref().unwrap_or(world);
+    let runs = |host: &&Host| host.is_up() && !host.is_paused();
+    let off = tried.hosts().iter().filter(|host| !runs(host));
+    let off: Vec<ServerId> = off.map(Host::id).collect();
+    let mut view = LabView {
+        question: words.title,
+        more: words.tap.to_owned(),
+        facts: Facts::Outages,
+        picture: Imagined {
+            labels: off.iter().map(|&id| (id, words.off.to_owned())).collect(),
+            links: turned.links.clone(),
+            ..Imagined::default()
+        },
+        ..LabView::default()
+    };
+    let put_back = Command::Page(Asked::default().into_change());
+    if !actions.is_empty() || turned.recounts {
+        view.main = Some(Button::new("turn-back", words.put_back, put_back));
+    }
+    if !actions.is_empty() && !turned.recounts {
+        let do_it = Button::new("do-it", words.do_it, Command::Act(actions));
+        view.others.push(do_it);
+    }
+    let all = configuration.all().into_iter();
+    let voters = all.filter(|&id| configuration.is_voter(id));
+    let (silent, heard): (Vec<ServerId>, Vec<ServerId>) = voters.partition(|id| off.contains(id));
+    view.picture.off = off;
+    let outlook = match known.outlook(configuration, tried) {
+        Ok(outlook) => outlook,
+        Err(TooMany(voters)) => {
+            view.headline = words.too_many.with([&voters]);
+            return view;
+        }
+    };
+    if outlook.works {
+        let all = silent.len() + heard.len();
+        view.headline = words::may_fail(all, silent.len(), outlook.more, &outlook.needed);
+        let needed = outlook
+            .needed
+            .iter()
+            .map(|&id| (id, words.needed.to_owned()));
+        view.picture.labels.extend(needed);
+        view.picture.together = vec![outlook.needed];
+        if let Some(winners) = winners(tried, &heard) {
+            view.more = situations::of(&winners, &words::situations().only_can_win);
+        }
+        return view;
+    }
+    words.nobody.clone_into(&mut view.headline);
+    words.no_quorum.clone_into(&mut view.more);
+    match recounted(&heard, &silent) {
+        Some(apart) if turned.recounts => {
+            view.picture.off.clear();
+            view.picture.labels.clear();
+            let mut view = risk(view, &apart);
+            view.more.push(' ');
+            view.more.push_str(words.only_cut_off);
+            view
+        }
+        Some(_) => {
+            let asked = Asked::Failures(Turned {
+                recounts: true,
+                ..turned.clone()
+            });
+            let recount = Command::Page(asked.into_change());
+            view.others
+                .push(Button::new("recount", words.recount, recount));
+            view
+        }
+        None => view,
+    }
+}
+
+/// Those who could win an election, where links keep others from it.
+fn winners(tried: &World, heard: &[ServerId]) -> Option<Vec<ServerId>> {
+    let now = Outlook::new(tried);
+    let ids = || tried.hosts().iter().map(Host::id);
+    let is_cut = ids().any(|from| ids().any(|to| from != to && !now.gets_through(from, to)));
+    let winners = heard.iter().copied().filter(|id| now.could_win(*id));
+    let winners: Vec<ServerId> = winners.collect();
+    (is_cut && !winners.is_empty() && winners.len() < heard.len()).then_some(winners)
+}

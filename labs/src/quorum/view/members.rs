@@ -1,0 +1,158 @@
+//! Who shall decide? The reader chooses the voters, sees the way there, and goes it.
+
+use crate::quorum::plan::{NoWay, Step, Warning, Way};
+use raftworks_sim::{
+    Action, Configuration, EventKind, Host, MemberChange, Refusal, Selector, ServerId, Skipped,
+    World,
+};
+
+use super::{Asked, Button, Facts, Known, LabView, StepView};
+use crate::parameters::LabParameters;
+use crate::quorum::words::{self, servers};
+use raftworks_view::command::Command;
+use raftworks_view::page::{Change, Panel};
+use raftworks_view::picture::Imagined;
+use raftworks_view::words::situations::{capital, number};
+
+/// How much of the time each server is said to be down, where steps are compared.
+const DOWN: f64 = 0.01;
+
+/// The way to these voters.
+pub(super) fn view(
+    world: &World,
+    configuration: &Configuration,
+    (wanted, way): (&[ServerId], Way),
+    known: &Known,
+) -> LabView {
+    let words = words::quorum();
+    let ways = [
+        (Way::OneByOne, "one-by-one", words.one_by_one),
+        (Way::AtOnce, "at-once", words.at_once),
+    ];
+    let ways = ways.into_iter().map(|(other, name, label)| {
+        let wanted = wanted.to_vec();
+        let asked = Asked::Members { wanted, way: other };
+        let command = Command::Page(asked.into_change());
+        (Button::new(name, label, command), other == way)
+    });
+    let mut view = LabView {
+        question: words.who_decides.name,
+        picture: picture(world, configuration.voters(), wanted),
+        ..LabView::default()
+    };
+    let asked = (configuration.clone(), wanted.to_vec(), way, world.leader());
+    let steps = known.steps(asked, DOWN);
+    let other = Command::Page(Change::Panel(Panel::Members));
+    let other = Button::new("members", words.members, other);
+    match &steps {
+        Ok(steps) if steps.is_empty() => {
+            view.headline = match wanted.len() {
+                1 => words.one_decides.to_owned(),
+                voters => capital(&words.decide.with([&number(voters)])),
+            };
+            words.tap_members.clone_into(&mut view.more);
+        }
+        Ok(steps) => {
+            let asked = steps.iter().filter(|step| step.change.is_some()).count();
+            view.headline = match asked {
+                0 | 1 => words.one_step.to_owned(),
+                _ => capital(&words.steps.with([&number(asked)])),
+            };
+            let least = steps.iter().map(|step| step.failures).min();
+            view.more = words.on_the_way.with([&may_fail(least.unwrap_or(0))]);
+            if let Some(change) = steps[0].change.clone() {
+                let label = does(&steps[0]);
+                let action = Action::Change { change, by: None };
+                view.waits = refused(world, &action);
+                view.main = Some(Button::new("next-step", label, Command::Act(vec![action])));
+            }
+        }
+        Err(why) => {
+            words.no_way.clone_into(&mut view.headline);
+            view.more = match why {
+                NoWay::Members(error) => {
+                    let refusal = Refusal::Members(error.clone());
+                    words::why_skipped(&Skipped::Refused(refusal))
+                }
+                NoWay::TooMany(too_many) => words.too_many.with([&too_many.0]),
+            };
+        }
+    }
+    view.others.push(other);
+    let steps = steps.unwrap_or_default();
+    view.facts = Facts::Steps {
+        ways: ways.collect(),
+        steps: steps.iter().map(told).collect(),
+    };
+    view
+}
+
+/// Who votes then, who comes and who goes.
+fn picture(world: &World, now: &[ServerId], wanted: &[ServerId]) -> Imagined {
+    let words = words::quorum();
+    let labels = |id: &ServerId| match (now.contains(id), wanted.contains(id)) {
+        (false, true) => Some((*id, words.comes.to_owned())),
+        (true, false) => Some((*id, words.goes.to_owned())),
+        _ => None,
+    };
+    let ids: Vec<ServerId> = world.hosts().iter().map(Host::id).collect();
+    let takes_part = |id: &ServerId| wanted.contains(id);
+    Imagined {
+        off: ids.iter().copied().filter(|id| !takes_part(id)).collect(),
+        labels: ids.iter().filter_map(labels).collect(),
+        together: vec![wanted.to_vec()],
+        ..Imagined::default()
+    }
+}
+
+/// Why the leader would say no to this now, such as that the change before is not committed.
+fn refused(world: &World, action: &Action) -> Option<String> {
+    let mut tried = world.clone();
+    match &tried.act(tried.now(), action.clone()).kind {
+        EventKind::Acted { skipped, .. } => skipped.as_ref().map(words::why_skipped),
+        _ => None,
+    }
+}
+
+fn told(step: &Step) -> StepView {
+    let words = words::quorum();
+    let warning = step.warning.map(|warning| match warning {
+        Warning::Fewer => words.fewer,
+        Warning::Even => words.even_buys_nothing,
+    });
+    StepView {
+        does: does(step),
+        tolerates: may_fail(step.failures),
+        warning: warning.or(step.is_joint.then_some(words.while_both)),
+    }
+}
+
+/// So many may fail, within a sentence.
+fn may_fail(failures: usize) -> String {
+    let words = words::quorum();
+    match failures {
+        0 => words.none_fails.to_owned(),
+        1 => words.one_fails.to_owned(),
+        _ => words.many_fail.with([&number(failures)]),
+    }
+}
+
+/// What a step does, as a label.
+fn does(step: &Step) -> String {
+    let words = words::quorum();
+    let one = |who: &Selector| match who {
+        Selector::Server(id) => servers(&[*id]),
+        other => other.to_string(),
+    };
+    match &step.change {
+        None => words.by_itself.to_owned(),
+        Some(MemberChange::AddLearner(who)) => words.teach.with([&one(who)]),
+        Some(MemberChange::AddVoter(who)) => words.add.with([&one(who)]),
+        Some(MemberChange::Remove(who)) => words.remove.with([&one(who)]),
+        Some(MemberChange::Replace { members, .. }) if !step.is_joint => {
+            words.teach.with([&servers(&members.learners)])
+        }
+        Some(MemberChange::Leave) => words::situations().end_joint.to_owned(),
+        Some(_) => words.all_change.to_owned(),
+    }
+}

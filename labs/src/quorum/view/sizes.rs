@@ -1,0 +1,43 @@
+//! Is less than a majority enough?
+
+use crate::quorum::overlap::too_small;
+use crate::quorum::tolerance::Quorums;
+use raftworks_sim::{Action, Configuration, MemberChange, Members, Quorums as Sizes};
+
+use super::{Button, Facts, LabView, risk};
+use crate::quorum::words;
+use raftworks_view::command::Command;
+
+/// What comes of it when so many elect, and so many commit.
+pub(super) fn view(configuration: &Configuration, sizes: Sizes) -> LabView {
+    let words = words::quorum();
+    let voters = configuration.voters();
+    let sizes = Sizes {
+        election: sizes.election.clamp(1, voters.len().max(1)),
+        commit: sizes.commit.clamp(1, voters.len().max(1)),
+    };
+    let view = LabView {
+        question: words.is_less_enough.name,
+        facts: Facts::Sizes(sizes),
+        ..LabView::default()
+    };
+    if let Some(apart) = too_small(voters, sizes) {
+        return risk(view, &apart);
+    }
+    let members = Members::new(voters.to_vec()).and_then(|members| members.with_quorums(sizes));
+    let quorums = members
+        .ok()
+        .and_then(|members| Quorums::of(&members.into()).ok());
+    let failures = quorums.map_or(0, |quorums| quorums.guaranteed_failures());
+    let change = MemberChange::Quorums(sizes);
+    let use_these = Command::Act(vec![Action::Change { change, by: None }]);
+    let is_new = configuration
+        .members()
+        .is_some_and(|members| members.quorums() != sizes);
+    LabView {
+        headline: words::may_fail(voters.len(), 0, failures, voters),
+        more: words.all_meet.to_owned(),
+        main: is_new.then(|| Button::new("use-these", words::experiment().use_these, use_these)),
+        ..view
+    }
+}

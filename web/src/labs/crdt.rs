@@ -1,0 +1,226 @@
+//! *Labs*: do I need Raft? An application runs on a copy of the reader's cluster,
+//! and its picture shows two worlds: what the player plays, and the same without Raft.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use raftworks_labs::crdt::view::{
+    App, Fact, ORDER, Outcome, Row, WorldsView, cues, draw, outcome, view,
+};
+use raftworks_labs::{crdt, experiment};
+use raftworks_sim::{Action, Run, RunAction, Scenario, Time};
+use raftworks_view::command::Command;
+use raftworks_view::pace::Pace as Speed;
+use raftworks_view::pace::application_speed;
+use raftworks_view::words::{self};
+use web_sys::{Element, HtmlSelectElement};
+use yew::prelude::*;
+
+use super::{Notice, questions};
+use crate::browser::{prefers_reduced_motion, scroll_into_view};
+use crate::player::{Pace, Player};
+use crate::ui::words::{Words, headline};
+use crate::ui::{Ui, use_size, use_view};
+
+/// The room.
+pub(crate) fn room(ui: &Ui) -> Html {
+    html! { <Worlds ..ui.clone() /> }
+}
+
+/// A run, and what came of it in both worlds.
+struct Played {
+    scenario: Arc<Scenario>,
+    seed: u64,
+    actions: Vec<RunAction>,
+    outcome: Option<Rc<Outcome>>,
+}
+
+/// What was played last.
+#[derive(Default)]
+struct Known(RefCell<Option<Played>>);
+
+impl Known {
+    /// Both worlds, if the run is one of the applications.
+    fn outcome(&self, run: &Run) -> Option<Rc<Outcome>> {
+        let mut known = self.0.borrow_mut();
+        let is_same = |it: &&Played| {
+            let is_same_run = Arc::ptr_eq(&it.scenario, run.scenario()) && it.seed == run.seed();
+            is_same_run && it.actions == run.actions()
+        };
+        if let Some(played) = known.as_ref().filter(is_same) {
+            return played.outcome.clone();
+        }
+        let (scenario, seed, actions) = (run.scenario(), run.seed(), run.actions().to_vec());
+        let outcome = outcome(run).map(Rc::new);
+        *known = Some(Played {
+            scenario: Arc::clone(scenario),
+            seed,
+            actions,
+            outcome: outcome.clone(),
+        });
+        outcome
+    }
+}
+
+/// Plays an application, and keeps what was played before.
+fn begin(player: &Player, app: App) {
+    let own = player.with(|run, _| app.on(run.world()));
+    if let Some(scenario) = own.map(Arc::new).or_else(|| app.scenario().ok()) {
+        let title = scenario.in_language(words::language().code(), &scenario.title);
+        player.play_apart((*scenario).clone(), title);
+        // Soon after that, the network is cut.
+        player.seek_time(scenario.until.0 / 12);
+        player.set_playing(!prefers_reduced_motion());
+    }
+}
+
+#[component]
+fn Worlds(ui: &Ui) -> Html {
+    let (player, words) = (&ui.player, crdt::words::worlds());
+    let known = use_memo((), |()| Known::default());
+    let outcome = player.with(|run, _| known.outcome(run));
+    use_effect_with((player.clone(), outcome), |(player, outcome)| {
+        player.set_cues(outcome.as_deref().map(cues).unwrap_or_default());
+        let player = player.clone();
+        move || player.set_cues(Vec::new())
+    });
+    // What a scenario says itself comes first.
+    let has_caption = use_view(player, Pace::Calm, (), |(), run, _| {
+        run.world().caption().is_some()
+    });
+    let shown = use_view(player, Pace::Calm, known, |known, run, head| {
+        let outcome = known.outcome(run)?;
+        Some(view(&outcome, Time(head.time_us)))
+    });
+    let is_embed = ui.page.is_embed();
+    let pace =
+        player.with(|run, _| App::of(run.scenario()).map(|_| application_speed(run.scenario())));
+    use_effect_with((player.clone(), pace), move |(player, pace)| match pace {
+        _ if is_embed => {}
+        Some(pace) => player.set_pace(Speed::Fixed(*pace)),
+        None => begin(player, ORDER[0]),
+    });
+    let is_over = shown.as_ref().as_ref().is_some_and(|view| view.is_over);
+    use_effect_with((player.clone(), is_over), |(player, is_over)| {
+        if *is_over {
+            player.pause();
+        }
+    });
+    let (said, more) = match &*shown {
+        Some(view) => (view.headline, view.more.as_str()),
+        None if pace.is_some() => (words.too_long, ""),
+        None => return Html::default(),
+    };
+    let controls = shown.as_ref().as_ref().filter(|_| !is_embed);
+    let (choice, facts) = controls.map(|view| self::controls(ui, view)).unzip();
+    html! {
+        <>
+            if *has_caption {
+                <Words ui={ui.clone()} />
+            } else {
+                <section class="words" aria-label={words::player().words}>
+                    <div class="where">{ questions(ui, words.question) }{ choice }</div>
+                    <div class="sentence" data-part="sentence" aria-live="polite">
+                        { headline(said) }
+                        <p class="more">{ more }</p>
+                    </div>
+                    <Notice ..ui.clone() />
+                </section>
+            }
+            { facts }
+            <section class="picture"><Picture view={Rc::clone(&shown)} /></section>
+        </>
+    }
+}
+
+/// The choice of the application, and the facts under the sentence.
+fn controls(ui: &Ui, view: &WorldsView) -> (Html, Html) {
+    let (player, words) = (&ui.player, crdt::words::worlds());
+    let change_to = {
+        let player = player.clone();
+        Callback::from(move |app: App| {
+            player.leave_application();
+            begin(&player, app);
+        })
+    };
+    let onchange = change_to.reform(|event: Event| {
+        let list = event.target_dyn_into::<HtmlSelectElement>();
+        let place = list.map_or(0, |list| list.selected_index());
+        let app = usize::try_from(place)
+            .ok()
+            .and_then(|place| ORDER.get(place));
+        app.copied().unwrap_or(ORDER[0])
+    });
+    let next = {
+        let app = view.next.0;
+        change_to.reform(move |_: MouseEvent| app)
+    };
+    let option = |app: App| {
+        let name = words.apps.of(app).is;
+        html! { <option selected={name == view.app}>{ name }</option> }
+    };
+    let choice = html! { <select aria-label={words.application} {onchange}>{ for ORDER.map(option) }</select> };
+    let mend = ui.press(Command::Act(vec![Action::Heal]));
+    let facts = html! {
+        <section class="facts lab" data-part="worlds">
+            { table(&view.rows) }
+            <div class="do">
+                if view.is_cut {
+                    <button type="button" class={weight(view.is_told)} data-does="mend" onclick={mend}>{ words.mend }</button>
+                }
+                <button type="button" class={weight(view.is_over)} data-does="next-application" onclick={next}>{ view.next.1 }</button>
+            </div>
+            <details class="folded" data-part="ending" ontoggle={|_| scroll_into_view("[data-part=ending]")}>
+                <summary>{ words.verdicts }</summary>
+                { table(&view.verdicts) }
+                { for view.conflicts.iter().map(|conflict| html! { <p class="quiet">{ conflict }</p> }) }
+                <a class="plain" href="book/crdts.html" target="_blank" rel="noopener">{ experiment::words::experiment().how }</a>
+            </details>
+        </section>
+    };
+    (choice, facts)
+}
+
+/// What leads on stands out.
+fn weight(leads_on: bool) -> &'static str {
+    if leads_on { "pill" } else { "plain" }
+}
+
+/// The same facts of both worlds.
+fn table(rows: &[Row]) -> Html {
+    let words = crdt::words::worlds();
+    let cell =
+        |fact: &Fact| html! { <td class={fact.is_bad.then_some("is-bad")}>{ &fact.text }</td> };
+    let row = |(place, row): (usize, &Row)| {
+        html! { <tr key={place}><th scope="row">{ &row.name }</th>{ for row.cells.iter().map(cell) }</tr> }
+    };
+    html! {
+        <table class="two-worlds">
+            <thead><tr><td></td><th scope="col">{ words.with_raft }</th><th scope="col">{ words.without }</th></tr></thead>
+            <tbody>{ for rows.iter().enumerate().map(row) }</tbody>
+        </table>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct PictureProps {
+    view: Rc<Option<WorldsView>>,
+}
+
+/// Both worlds, drawn as large as there is room.
+#[component]
+fn Picture(props: &PictureProps) -> Html {
+    let place = use_node_ref();
+    let size = use_size(&place);
+    {
+        let place = place.clone();
+        use_effect_with((Rc::clone(&props.view), size), move |(view, size)| {
+            if let (Some(drawing), Some(view)) = (place.cast::<Element>(), &**view) {
+                drawing.set_inner_html(&draw(view, *size).drawing);
+            }
+        });
+    }
+    let said = props.view.as_ref().as_ref().map(|view| view.headline);
+    html! { <svg class="chart worlds" ref={place} role="img" aria-label={said} /> }
+}

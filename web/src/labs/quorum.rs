@@ -1,0 +1,206 @@
+//! *Labs*: questions about the reader's own cluster. What they imagine happens in thought
+//! only, until they say so.
+
+use std::rc::Rc;
+
+use raftworks_labs::LabParameters;
+use raftworks_labs::quorum::view::{Asked, Button, Facts, LabView, StepView, advised, outages};
+use raftworks_labs::{experiment, quorum};
+use raftworks_sim::Quorums;
+use raftworks_view::command::Command;
+use raftworks_view::words;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+use super::{Notice, questions};
+use crate::browser;
+use crate::player::Pace;
+use crate::ui::words::headline;
+use crate::ui::{Ui, use_view};
+
+/// How much of the time each server may be said to be down.
+const DOWN: [f64; 5] = [0.001, 0.005, 0.01, 0.02, 0.05];
+/// The one of them that is said at first.
+const FIRST: usize = 2;
+/// Among clusters up to this size the reader guesses the worst.
+const GUESSED: u64 = 5;
+/// What is kept when they did, so that it is not asked again.
+const HAS_GUESSED: &str = "guessed";
+
+/// The room.
+pub(crate) fn room(ui: &Ui, lab: Rc<LabView>) -> Html {
+    html! { <Laboratory ui={ui.clone()} {lab} /> }
+}
+
+#[derive(Properties, PartialEq)]
+struct LaboratoryProps {
+    ui: Ui,
+    lab: Rc<LabView>,
+}
+
+#[component]
+fn Laboratory(props: &LaboratoryProps) -> Html {
+    let (ui, lab, words) = (&props.ui, &props.lab, quorum::words::quorum());
+    html! {
+        <>
+            <section class="words" aria-label={words::player().words}>
+                <div class="where">{ questions(ui, lab.question) }<span>{ words.yours }</span></div>
+                <div class="sentence" data-part="sentence" aria-live="polite">
+                    { headline(&lab.headline) }
+                    <p class="more">{ &lab.more }</p>
+                </div>
+                <Notice ..ui.clone() />
+            </section>
+            <section class="facts lab" data-part="lab">
+                { match &lab.facts {
+                    Facts::Outages => html! { <Outages ui={ui.clone()} voters={lab.voters} is_real={lab.main.is_none()} /> },
+                    Facts::Steps { ways, steps } => way(ui, ways, steps),
+                    Facts::Nothing => Html::default(),
+                    Facts::Sizes(sizes) => dials(ui, *sizes, lab.voters),
+                } }
+                <div class="do">
+                    if let Some(main) = &lab.main {
+                        { button(ui, main, "pill", lab.waits.is_some()) }
+                    }
+                    { for lab.others.iter().map(|other| button(ui, other, "plain", false)) }
+                    <a class="plain" href="book/size-a-cluster.html" target="_blank" rel="noopener">{ experiment::words::experiment().how }</a>
+                </div>
+                if let Some(waits) = &lab.waits {
+                    <p class="quiet" role="status">{ waits }</p>
+                }
+            </section>
+        </>
+    }
+}
+
+fn button(ui: &Ui, it: &Button, class: &'static str, disabled: bool) -> Html {
+    html! {
+        <button key={it.name} type="button" {class} data-does={it.name} {disabled} onclick={ui.press(it.command.clone())}>{ &it.label }</button>
+    }
+}
+
+/// The steps to other members.
+fn way(ui: &Ui, ways: &[(Button, bool)], steps: &[StepView]) -> Html {
+    let choice = |(way, chosen): &(Button, bool)| {
+        html! {
+            <button key={way.name} type="button" data-does={way.name} aria-pressed={chosen.to_string()} onclick={ui.press(way.command.clone())}>{ &way.label }</button>
+        }
+    };
+    let step = |(place, step): (usize, &StepView)| {
+        html! {
+            <li key={place}>
+                <span>{ &step.does }</span>
+                <small>{ &step.tolerates }if let Some(warning) = step.warning { <b>{ ", " }{ warning }</b> }</small>
+            </li>
+        }
+    };
+    if steps.is_empty() {
+        return Html::default();
+    }
+    html! {
+        <>
+            <div class="two" role="group" aria-label={quorum::words::quorum().who_decides.name}>{ for ways.iter().map(choice) }</div>
+            <ol class="steps">{ for steps.iter().enumerate().map(step) }</ol>
+        </>
+    }
+}
+
+/// How many elect, and how many commit.
+fn dials(ui: &Ui, sizes: Quorums, voters: usize) -> Html {
+    let words = quorum::words::quorum();
+    let dial = |name: &'static str, value: usize, with: fn(Quorums, usize) -> Quorums| {
+        let run = ui.run.clone();
+        let oninput = Callback::from(move |event: InputEvent| {
+            let slider = event.target_dyn_into::<HtmlInputElement>();
+            if let Some(size) = slider.and_then(|slider| slider.value().parse().ok()) {
+                let asked = Asked::Sizes(with(sizes, size));
+                run.emit(Command::Page(asked.into_change()));
+            }
+        });
+        html! {
+            <label class="knob" key={name}>
+                <span>{ name }</span>
+                <input type="range" min="1" max={voters.to_string()} value={value.to_string()} {oninput} />
+                <output>{ value }</output>
+            </label>
+        }
+    };
+    html! {
+        <div class="knobs">
+            { dial(words.votes_elect, sizes.election, |sizes, election| Quorums { election, ..sizes }) }
+            { dial(words.copies_commit, sizes.commit, |sizes, commit| Quorums { commit, ..sizes }) }
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct OutagesProps {
+    ui: Ui,
+    voters: usize,
+    /// Whether nothing is imagined.
+    is_real: bool,
+}
+
+/// How long clusters of several sizes are out of service. Who is here for the first time
+/// guesses first which one is the worst.
+#[component]
+fn Outages(props: &OutagesProps) -> Html {
+    let (chosen, words) = (use_state(|| FIRST), quorum::words::quorum());
+    let asks = use_state(|| browser::load(HAS_GUESSED).is_none());
+    let answered = use_state(|| false);
+    let onchange = {
+        let chosen = chosen.clone();
+        Callback::from(move |event: Event| {
+            let select = event.target_dyn_into::<HtmlSelectElement>();
+            chosen.set(select.map_or(FIRST, |select| select.selected_index() as usize));
+        })
+    };
+    let down = DOWN.get(*chosen).copied().unwrap_or(DOWN[FIRST]);
+    let advice = use_view(&props.ui.player, Pace::Calm, down, |down, run, _| {
+        advised(run.world(), *down)
+    });
+    let option = |(place, part): (usize, f64)| {
+        let percent = words::decimal(part * 100.0, 1);
+        html! { <option key={percent.clone()} selected={place == *chosen}>{ words.percent.with([&percent]) }</option> }
+    };
+    let guess = {
+        let (asks, answered) = (asks.setter(), answered.setter());
+        Callback::from(move |_: MouseEvent| {
+            browser::store(HAS_GUESSED, "1");
+            asks.set(false);
+            answered.set(true);
+        })
+    };
+    let all = outages(down).into_iter();
+    let rows = all.filter(|outage| !*asks || outage.servers <= GUESSED).map(|outage| {
+        let is_yours = outage.servers as usize == props.voters;
+        let part = format!("{:.0}%", 100.0 * outage.part);
+        let size = words.of_servers.with([&outage.servers]);
+        if *asks {
+            return html! { <li key={outage.servers.to_string()}><button type="button" class="pill is-line" data-guess={outage.servers.to_string()} onclick={guess.clone()}>{ size }</button></li> };
+        }
+        html! {
+            <li key={outage.servers.to_string()} class={is_yours.then_some("is-yours")}>
+                <span>{ size }</span>
+                <svg aria-hidden="true"><line x2={part.clone()} y1="50%" y2="50%" /><circle cx={part} cy="50%" r={if is_yours { "7" } else { "5" }} /></svg>
+                <span>{ outage.length }if let Some(better) = outage.longer_than { <small>{ words.longer_than.with([&better]) }</small> }</span>
+            </li>
+        }
+    });
+    html! {
+        <section class={classes!("outages", asks.then_some("asks"))}>
+            <div class="panel-head">
+                <h2>{ if *asks { words.guess } else { words.outage } }</h2>
+                <select aria-label={words.each_down} {onchange}>{ for DOWN.into_iter().enumerate().map(option) }</select>
+            </div>
+            <ul>{ for rows }</ul>
+            if *answered {
+                <p class="more" role="status">{ words.guessed }</p>
+            }
+            if let Some((labels, offer)) = advice.as_ref().as_ref().filter(|_| props.is_real && !*asks) {
+                <p class="more" data-part="advice">{ labels }</p>
+                { button(&props.ui, offer, "pill", false) }
+            }
+        </section>
+    }
+}

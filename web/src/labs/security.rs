@@ -1,0 +1,266 @@
+//! *Labs*: who can harm a cluster? Each attack is tried against each protection, and any of
+//! them can be played.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use raftworks_labs::LabParameters;
+use raftworks_labs::security::view::{
+    Attacker, FIRST, Outcome, THREATS, Tested, Threat, Trial, missing, played, try_out, view,
+};
+use raftworks_labs::{experiment, security};
+use raftworks_sim::{PROTECTIONS, Protection, Run, Scenario, Time};
+use raftworks_view::command::Command;
+use raftworks_view::page::{Change, Room};
+use raftworks_view::words;
+use yew::prelude::*;
+
+use super::proof::{Conviction, convict};
+use super::{Notice, questions};
+use crate::browser::{self, Turns, now_ms, prefers_reduced_motion};
+use crate::player::Player;
+use crate::ui::Ui;
+use crate::ui::words::headline;
+
+/// How long the page tries attacks before it draws again, in milliseconds.
+const TURN_MS: f64 = 10.0;
+
+/// The room.
+pub(crate) fn room(ui: &Ui) -> Html {
+    html! { <Threats ..ui.clone() /> }
+}
+
+/// What came of the attacks that were tried so far, against each protection.
+type Tried = Vec<(Threat, Rc<Vec<Trial>>)>;
+
+thread_local! {
+    /// They come out alike each time, so that whoever comes back finds them.
+    static TRIED: RefCell<Tried> = const { RefCell::new(Vec::new()) };
+}
+
+#[derive(Default)]
+struct Trying {
+    turns: Turns,
+}
+
+impl Trying {
+    /// Tries these attacks, in turns.
+    fn go_on(self: &Rc<Self>, threats: Vec<Threat>, tell: UseStateSetter<Rc<Tried>>) {
+        let this = Rc::clone(self);
+        self.turns.next(0, move || {
+            let started = now_ms();
+            let mut tried = TRIED.take();
+            let is_new = |threat: &&Threat| !tried.iter().any(|(known, _)| known == *threat);
+            let fresh: Vec<Threat> = threats.iter().filter(is_new).copied().collect();
+            let mut fresh = fresh.into_iter();
+            for threat in fresh.by_ref() {
+                let trials = PROTECTIONS.into_iter().filter_map(|protection| {
+                    let scenario = threat.scenario(protection).ok()?;
+                    Some(try_out(&scenario, scenario.seed))
+                });
+                tried.push((threat, Rc::new(trials.collect())));
+                if now_ms() - started > TURN_MS {
+                    break;
+                }
+            }
+            tell.set(Rc::new(tried.clone()));
+            TRIED.set(tried);
+            if fresh.next().is_some() {
+                this.go_on(threats, tell);
+            }
+        });
+    }
+}
+
+#[component]
+fn Threats(ui: &Ui) -> Html {
+    let words = security::words::threats();
+    let tested = Tested::of(&ui.page);
+    let shows_all = use_state_eq(|| false);
+    let tried = use_state(|| Rc::new(TRIED.with_borrow(Clone::clone)));
+    let trying = use_memo((), |()| Trying::default());
+    let Tested { threat, protection } = tested;
+    // Nobody sees the cluster meanwhile.
+    use_effect_with(ui.player.clone(), Player::pause);
+    // Whoever follows a link to another one sees that, too.
+    let is_shown = |it: &Threat| *shows_all || FIRST.contains(it) || *it == threat;
+    let shown: Vec<Threat> = THREATS.iter().copied().filter(is_shown).collect();
+    {
+        let (trying, tell) = (Rc::clone(&trying), tried.setter());
+        use_effect_with(shown.clone(), move |shown| {
+            // The one that is told comes first.
+            let mut order = shown.clone();
+            order.sort_by_key(|it| *it != threat);
+            trying.go_on(order, tell);
+            move || trying.turns.cancel()
+        });
+    }
+    let known = tried.iter().find(|(it, _)| *it == threat);
+    let about = known.and_then(|(_, trials)| view(threat, protection, trials));
+    let choose = ui
+        .run
+        .reform(|tested: Tested| Command::Page(tested.into_change()));
+    let outcome = known.and_then(|(_, trials)| trials.get(protection as usize));
+    // The button for what helps more can choose a cell that is out of sight.
+    let seen = use_mut_ref(|| tested);
+    use_effect_with((tested, outcome.is_some()), move |(tested, is_there)| {
+        if *is_there && seen.replace(*tested) != *tested {
+            browser::scroll_into_view(".attacks [aria-pressed=true]");
+        }
+    });
+    let on_its_own = {
+        let (ui, trial) = (ui.clone(), outcome.cloned());
+        Callback::from(move |_: MouseEvent| {
+            let Some(trial) = &trial else { return };
+            if let Some(scenario) = played(tested, trial) {
+                play_from(&ui, &scenario, None);
+            }
+        })
+    };
+    let here = {
+        let ui = ui.clone();
+        Callback::from(move |_: MouseEvent| play_here(&ui, tested))
+    };
+    let toggle = {
+        let shows_all = shows_all.clone();
+        Callback::from(move |_: MouseEvent| shows_all.set(!*shows_all))
+    };
+    let better = about.as_ref().and_then(|about| about.better);
+    let better = better.map(|(better, label)| {
+        let onclick = choose.reform(move |_: MouseEvent| better);
+        html! { <button type="button" class="plain" data-does="protect" {onclick}>{ label }</button> }
+    });
+    let is_caught = outcome.is_some_and(|trial| trial.outcome == Outcome::Caught);
+    html! {
+        <>
+            <section class="words" aria-label={words::player().words}>
+                <div class="where">{ questions(ui, words.question) }<span>{ words.protections.of(protection) }</span></div>
+                if let Some(about) = &about {
+                    <div class="sentence" data-part="sentence" aria-live="polite">
+                        { headline(&about.headline) }
+                        <p class="more">{ &about.about }</p>
+                        <p class="more">{ about.why }</p>
+                    </div>
+                }
+                <Notice ..ui.clone() />
+                // What stands above them moves them, so that they come with it.
+                if about.is_some() {
+                    <div class="do">
+                        <button type="button" class="pill" data-does="play-attack" onclick={on_its_own}>{ words.play }</button>
+                        <button type="button" class="plain" data-does="play-attack-here" onclick={here}>{ words.play_here }</button>
+                        { for better }
+                    </div>
+                }
+            </section>
+            <section class="facts lab" data-part="threats">
+                if is_caught {
+                    <Proof key={threat.name()} ui={ui.clone()} {threat} />
+                }
+                <p class="quiet">{ words.legend }</p>
+                <div class="do">
+                    <button type="button" class="plain" data-does="all-attacks" aria-expanded={shows_all.to_string()} onclick={toggle}>{ if *shows_all { words.show_few } else { words.show_all } }</button>
+                    <a class="plain" href="book/threats.html" target="_blank" rel="noopener">{ experiment::words::experiment().how }</a>
+                </div>
+            </section>
+            <section class="picture">{ matrix(&shown, &tried, tested, &choose) }</section>
+        </>
+    }
+}
+
+/// Plays it on the reader's cluster, from this moment on.
+fn play_here(ui: &Ui, Tested { threat, protection }: Tested) {
+    let now_us = ui.player.head().time_us;
+    let here = |run: &Run, _| threat.here(run, Time(now_us), protection);
+    match ui.player.with(here) {
+        Ok(scenario) => play_from(ui, &scenario, Some(now_us)),
+        Err(it) => ui.player.notify(move || missing(it)),
+    }
+}
+
+/// Begins at this time, or where the attack is told. What was played before is kept.
+fn play_from(ui: &Ui, scenario: &Scenario, time_us: Option<u64>) {
+    let title = scenario.in_language(words::language().code(), &scenario.title);
+    ui.player.play_apart(scenario.clone(), title);
+    match time_us {
+        Some(time_us) => ui.player.seek_time(time_us),
+        None => ui.player.next_sentence(),
+    }
+    let explore = Change::Room(Room::Explore);
+    ui.run.emit(Command::Page(explore));
+    ui.player.set_playing(!prefers_reduced_motion());
+}
+
+/// Attacks below each other, protections side by side.
+fn matrix(shown: &[Threat], tried: &Tried, tested: Tested, choose: &Callback<Tested>) -> Html {
+    let words = security::words::threats();
+    // Each comes on top of those before it.
+    let head = |it: Protection| {
+        let plus = if it > Protection::Keys { "+ " } else { "" };
+        html! { <th scope="col" title={words.adds.of(it)}>{ plus }{ words.protections.of(it) }</th> }
+    };
+    let heads = PROTECTIONS.map(head);
+    let group = |attacker: Attacker, name: &'static str| {
+        let rows = shown.iter().filter(|threat| threat.attacker() == attacker);
+        let rows = rows.map(|&threat| {
+            let trials = tried.iter().find(|(known, _)| *known == threat);
+            let cells = PROTECTIONS.into_iter().map(|protection| {
+                let trial = trials.and_then(|(_, trials)| trials.get(protection as usize));
+                let is_chosen = tested == Tested { threat, protection };
+                let onclick = choose.reform(move |_: MouseEvent| Tested { threat, protection });
+                let outcome = trial.map(|trial| trial.outcome);
+                html! {
+                    <td data-column={words.protections.of(protection)}>if let Some(outcome) = outcome {
+                        <button type="button" data-outcome={outcome.name()} aria-pressed={is_chosen.to_string()} {onclick}>{ words.outcomes.of(outcome) }</button>
+                    }</td>
+                }
+            });
+            html! { <tr key={threat.name()}><th scope="row">{ words.names.of(threat) }</th>{ for cells }</tr> }
+        });
+        html! { <tbody><tr><th scope="rowgroup" colspan="6">{ name }</th></tr>{ for rows }</tbody> }
+    };
+    html! {
+        <div class="attacks"><table>
+            <caption>{ words.lesson }</caption>
+            <thead><tr><td></td>{ for heads }</tr></thead>
+            { group(Attacker::Stranger, words.stranger) }
+            { group(Attacker::Insider, words.insider) }
+        </table></div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ProofProps {
+    ui: Ui,
+    threat: Threat,
+}
+
+/// Two signed messages that cannot both be true. What computes signatures is fetched for them.
+#[component]
+fn Proof(props: &ProofProps) -> Html {
+    let words = security::words::threats();
+    let found = use_state(|| None::<Conviction>);
+    let Some(conviction) = &*found else {
+        let (threat, found) = (props.threat, found.setter());
+        let player = props.ui.player.clone();
+        let onclick = Callback::from(move |_: MouseEvent| {
+            let found = found.clone();
+            convict(&player, threat, move |it| found.set(Some(it)));
+        });
+        return html! {
+            <div class="do"><button type="button" class="plain" data-does="proof" {onclick}>{ words.evidence }</button></div>
+        };
+    };
+    let onclick = {
+        let json = conviction.json.clone();
+        Callback::from(move |_: MouseEvent| {
+            browser::save_text("evidence.json", "application/json", &json);
+        })
+    };
+    html! {
+        <div class="proof" role="status">
+            <p>{ words.convicted.with([&conviction.server]) }</p>
+            { for conviction.said.iter().map(|said| html! { <blockquote>{ said }</blockquote> }) }
+            <button type="button" class="plain" data-does="save-evidence" {onclick}>{ words.save_evidence }</button>
+        </div>
+    }
+}
