@@ -1,9 +1,9 @@
-// Does a job for the page in a program of its own, on another core: the order comes as a
-// text, and how the job stands goes back as texts. It ends when the page ends it.
-const program = (async () => {
-  const program = await import("./raftworks-web.js");
-  await program.default({ module_or_path: new URL("raftworks-web_bg.wasm", import.meta.url) });
-  return program;
+// The Web Worker that runs experiments and searches. It passes each request to the WebAssembly
+// module and posts the responses back; labs/src/worker.rs defines both. The page terminates it.
+const wasm = (async () => {
+  const module = await import("./raftworks-web.js");
+  await module.default({ module_or_path: new URL("raftworks-web_bg.wasm", import.meta.url) });
+  return module;
 })();
 
-onmessage = async ({ data }) => (await program).work(data, (news) => postMessage(news));
+onmessage = async ({ data }) => (await wasm).work(data, (response) => postMessage(response));

@@ -37,6 +37,11 @@ use raftworks_view::words::{self, Named};
 
 pub use parameters::LabParameters;
 
+use experiment::MeasuringLab;
+use failover::elections::{ElectionLab, ElectionParameters};
+use failover::reproduction::Figure16Parameters;
+use failover::timeouts::{TimeoutLab, TimeoutParameters};
+use performance::{PerformanceLab, PerformanceParameters};
 use security::view::Tested;
 
 /// An entry of [`LABS`].
@@ -53,28 +58,28 @@ struct LabEntry {
 /// The labs in menu order. The quorum lab is not listed, since it is the Labs tab itself.
 const LABS: [LabEntry; 6] = [
     LabEntry {
-        room: performance::Asked::ROOM,
+        room: PerformanceParameters::ROOM,
         command: || words::commands().lab_speed,
-        question: Some(|| performance::words::measuring().question),
-        restore: restore::<performance::Asked>,
+        question: Some(PerformanceLab::question),
+        restore: restore::<PerformanceParameters>,
     },
     LabEntry {
-        room: failover::elections::Experiment::ROOM,
+        room: ElectionParameters::ROOM,
         command: || words::commands().lab_elections,
-        question: Some(|| failover::words::elections().elections),
-        restore: restore::<failover::elections::Experiment>,
+        question: Some(ElectionLab::question),
+        restore: restore::<ElectionParameters>,
     },
     LabEntry {
-        room: failover::timeouts::Asked::ROOM,
+        room: TimeoutParameters::ROOM,
         command: || words::commands().lab_timeouts,
-        question: Some(|| failover::words::timeouts().question),
-        restore: restore::<failover::timeouts::Asked>,
+        question: Some(TimeoutLab::question),
+        restore: restore::<TimeoutParameters>,
     },
     LabEntry {
-        room: failover::reproduction::FIGURE_16_ROOM,
+        room: Figure16Parameters::ROOM,
         command: || words::commands().lab_figure,
         question: None,
-        restore: |_, _| Ok(None),
+        restore: restore::<Figure16Parameters>,
     },
     LabEntry {
         room: crdt::ROOM,

@@ -7,10 +7,9 @@ use raftworks_view::link::in_room;
 use raftworks_view::page::{Page, Projection};
 
 use super::*;
-use crate::failover::elections::Experiment;
-use crate::failover::presets::Timing;
-use crate::failover::timeouts;
-use crate::performance::What;
+use crate::failover::case::ElectionTiming;
+use crate::failover::timeouts::ConditionField;
+use crate::performance::PerformanceGoal;
 use crate::quorum::plan::Way;
 use crate::quorum::reduce;
 use crate::quorum::view::{Asked, Turned};
@@ -20,9 +19,9 @@ use crate::security::Threat;
 fn parameters(page: &Page) -> impl PartialEq + std::fmt::Debug + use<> {
     (
         Asked::of(page),
-        performance::Asked::of(page),
-        Experiment::of(page),
-        timeouts::Asked::of(page),
+        PerformanceParameters::of(page),
+        ElectionParameters::of(page),
+        TimeoutParameters::of(page),
         Tested::of(page),
     )
 }
@@ -35,7 +34,7 @@ fn page(changes: impl IntoIterator<Item = Change>) -> Page {
 }
 
 #[test]
-fn a_laboratory_is_found_again_as_it_was() {
+fn lab_parameters_round_trip_through_a_url() {
     let run = crate::run_of("servers 5\n", 600_000);
     let ids = |ids: &[u64]| ids.iter().copied().map(ServerId).collect::<Vec<_>>();
     let way = Way::AtOnce;
@@ -48,12 +47,12 @@ fn a_laboratory_is_found_again_as_it_was() {
         election: 2,
         commit: 4,
     };
-    let now = Timing {
-        round_trip: 30_000,
-        ..Timing::PAPER
+    let timing = ElectionTiming {
+        round_trip_us: 30_000,
+        ..ElectionTiming::PAPER
     };
-    let before = Some(Timing::PAPER);
-    for (there, lab_query) in [
+    let baseline = Some(ElectionTiming::PAPER);
+    for (original, lab_query) in [
         (vec![Change::Room(Room::Labs)], ""),
         (
             vec![LabParameters::into_change(Asked::Failures(turned))],
@@ -78,9 +77,9 @@ fn a_laboratory_is_found_again_as_it_was() {
         (
             vec![
                 Change::Room(Room::Lab("speed")),
-                LabParameters::into_change(performance::Asked {
-                    what: What::Load,
-                    settings: "latency 1ms,5ms".to_owned(),
+                LabParameters::into_change(PerformanceParameters {
+                    goal: PerformanceGoal::MaxLoad,
+                    overrides: "latency 1ms,5ms".to_owned(),
                     tunes: true,
                 }),
             ],
@@ -90,7 +89,7 @@ fn a_laboratory_is_found_again_as_it_was() {
         (
             vec![
                 Change::Room(Room::Lab("elections")),
-                LabParameters::into_change(Experiment { now, before }),
+                LabParameters::into_change(ElectionParameters { timing, baseline }),
             ],
             "ask=election-timeout+150ms..300ms+round-trip+30ms+disk+2780us&before=election-timeout+150ms..300ms+round-trip+250us+disk+2780us",
         ),
@@ -98,9 +97,11 @@ fn a_laboratory_is_found_again_as_it_was() {
         (
             vec![
                 Change::Room(Room::Lab("timeouts")),
-                LabParameters::into_change(timeouts::Asked(
-                    ["80ms", "", "5ms", ""].map(str::to_owned),
-                )),
+                LabParameters::into_change(
+                    TimeoutParameters::default()
+                        .with(ConditionField::RoundTrip, "80ms")
+                        .with(ConditionField::Disk, "5ms"),
+                ),
             ],
             "ask=round-trip+80ms+disk+5ms",
         ),
@@ -117,18 +118,18 @@ fn a_laboratory_is_found_again_as_it_was() {
             "ask=double-vote+signatures",
         ),
     ] {
-        let there = page(there);
-        assert_eq!(there.lab_query(), lab_query);
-        let link = in_room(there.room, lab_query, "v=2");
+        let original = page(original);
+        assert_eq!(original.lab_query(), lab_query);
+        let link = in_room(original.room, lab_query, "v=2");
         let again = recall(&link, run.world()).unwrap();
-        let restored = page([Change::Room(there.room), again]);
-        assert_eq!(restored, there);
-        assert_eq!(parameters(&restored), parameters(&there));
+        let restored = page([Change::Room(original.room), again]);
+        assert_eq!(restored, original);
+        assert_eq!(parameters(&restored), parameters(&original));
     }
 }
 
 #[test]
-fn what_cannot_be_asked_is_told() {
+fn invalid_lab_parameters_in_a_url_are_explained() {
     let run = crate::run_of("servers 3\n", 600_000);
     for (link, why) in [
         (

@@ -1,24 +1,81 @@
-//! The entry point of a Web Worker.
+//! The protocol between the playground and its Web Workers.
+//!
+//! The page sends a [`WorkerRequest`], and the worker passes it to [`handle`]. The protocol does
+//! not depend on a serialization format, but the format must preserve `u64` seeds and infinite
+//! `f64` values, which rules out JSON.
 
-#[cfg(test)]
-pub(crate) use crate::experiment::portions::Measures;
-use crate::{failover, performance};
+use raftworks_view::job::{self, CounterexampleProgress, CounterexampleQuery};
+use serde::{Deserialize, Serialize};
 
-/// Performs a request, and calls `tell` with each response.
-pub fn work(order: &str, tell: &dyn Fn(&str)) {
-    match failover::lines::work(order).or_else(|| performance::work(order)) {
-        Some(answer) => tell(&answer),
-        None => raftworks_view::job::work(order, tell),
+use crate::experiment::{BatchResults, TrialBatch};
+
+/// A message from the page to a worker.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub enum WorkerRequest {
+    /// Runs trials of an experiment. The worker responds once.
+    RunTrials(TrialBatch),
+    /// Searches for a run that fails without a rule. The worker responds until the search ends.
+    FindCounterexample(CounterexampleQuery),
+}
+
+/// A message from a worker to the page.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub enum WorkerResponse {
+    /// The response to [`WorkerRequest::RunTrials`].
+    Trials(BatchResults),
+    /// A response to [`WorkerRequest::FindCounterexample`].
+    Counterexample(CounterexampleProgress),
+    /// The worker crashed, could not load its code, or could not decode the request.
+    Failed,
+}
+
+/// Performs a request to its end, and calls `respond` with each response.
+pub fn handle(request: &WorkerRequest, respond: &mut dyn FnMut(WorkerResponse)) {
+    match request {
+        WorkerRequest::RunTrials(batch) => respond(WorkerResponse::Trials(batch.run())),
+        WorkerRequest::FindCounterexample(query) => {
+            job::search(query, &mut |progress| {
+                respond(WorkerResponse::Counterexample(progress));
+            });
+        }
     }
 }
 
-/// Measures all of it, without anybody's help.
 #[cfg(test)]
-pub(crate) fn measure<M: Measures>(measuring: &mut M, asked: &M::Asked) {
-    measuring.want(asked);
-    let told = std::cell::RefCell::new(String::new());
-    while let Some(order) = measuring.next(100) {
-        work(&order, &|answer| answer.clone_into(&mut told.borrow_mut()));
-        assert!(measuring.hear(&told.take()), "{order}");
+mod tests {
+    use super::*;
+    use crate::failover::case::ElectionTiming;
+    use crate::failover::presets::FailoverPreset;
+
+    fn round_trip<T: Serialize + for<'de> Deserialize<'de>>(message: &T) -> T {
+        postcard::from_bytes(&postcard::to_allocvec(message).unwrap()).unwrap()
+    }
+
+    #[test]
+    fn trials_give_the_same_results_in_a_worker() {
+        let cases = FailoverPreset::ALL
+            .into_iter()
+            .flat_map(FailoverPreset::cases);
+        // The first case is slow, and the last never elects a leader.
+        let no_time = ElectionTiming {
+            election_timeout: (2_000_000, 3_000_000),
+            ..ElectionTiming::PAPER
+        };
+        for case in cases
+            .skip(1)
+            .chain([no_time.case_with_time_limit(50_000, 1)])
+        {
+            let trials = case.series(Some(&(u64::MAX - 2..u64::MAX))).unwrap();
+            let batch = TrialBatch {
+                series_id: 3,
+                trials,
+            };
+            let request = round_trip(&WorkerRequest::RunTrials(batch.clone()));
+            let mut responses = Vec::new();
+            handle(&request, &mut |response| {
+                responses.push(round_trip(&response));
+            });
+            assert_eq!(responses, [WorkerResponse::Trials(batch.run())]);
+        }
     }
 }

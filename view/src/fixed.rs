@@ -33,12 +33,6 @@ pub fn tenths(value: f64) -> Fixed {
     Fixed(value, 1)
 }
 
-/// A cell of comma-separated values: with thousandths, or empty where there is no number.
-pub fn cell(value: f64) -> String {
-    let value = Some(value).filter(|value| value.is_finite());
-    value.map_or(String::new(), |value| Fixed(value, 3).to_string())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,16 +1,12 @@
-//! Work that takes longer than a frame: it is done in slices, wherever there is time for it.
-//! What is to be done, and how it stands, are texts, so that another program can do it, such
-//! as a worker of the browser.
+//! Searches for a run in which the user's own cluster fails because a rule is disabled.
 //!
-//! The work is to look for a way in which the reader's own cluster fails without a rule: from
-//! one moment on other things happen, again and again, until the harm is done that the rule
-//! prevents. That run is made small, and does the same harm.
-
-use std::fmt;
+//! The search forks the run at the playhead and fuzzes each fork until it violates the property
+//! that the rule protects. It then shrinks that run. It is slow, so it runs in Web Workers.
 
 use raftworks_sim::shrink::{Shrinker, Target};
 use raftworks_sim::swarm::{Found, Futures, Trouble};
 use raftworks_sim::{Action, Property, Rule, Run, Setting, Time, save};
+use serde::{Deserialize, Serialize};
 
 use crate::broken::failure_without;
 use crate::link;
@@ -28,73 +24,32 @@ const SPAN_US: u64 = 10_000_000;
 /// Each worker has so many futures of its own.
 const SHARE: u64 = 1 << 32;
 
-/// What is to be done.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Order {
-    /// The rule that is missing.
-    pub rule: Rule,
-    /// Who does it: no two workers try the same.
+/// The input of a [`search`].
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct CounterexampleQuery {
+    /// The name of the rule to disable.
+    pub rule: String,
+    /// The index of the worker, which gives each worker its own forks.
     pub worker: u32,
-    /// Counts the ways that were looked for before.
-    pub turn: u32,
-    /// The link to the moment from which on it is missing.
+    /// The number of earlier searches, which gives each search its own forks.
+    pub attempt: u32,
+    /// The share link to the point from which the rule is disabled.
     pub link: String,
 }
 
-impl fmt::Display for Order {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (rule, link) = (self.rule.name(), &self.link);
-        write!(out, "{rule} {} {} {link}", self.worker, self.turn)
-    }
-}
-
-impl Order {
-    /// Reads what `to_string` wrote.
-    pub fn read(text: &str) -> Option<Order> {
-        let mut parts = text.splitn(4, ' ');
-        Some(Order {
-            rule: Rule::find(parts.next()?)?,
-            worker: parts.next()?.parse().ok()?,
-            turn: parts.next()?.parse().ok()?,
-            link: parts.next()?.to_owned(),
-        })
-    }
-}
-
-/// How a job stands.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum News {
-    /// It goes on; so many futures came to their end.
-    Tried(u64),
-    /// It is over, and nothing was found.
-    Nothing,
-    /// The text of a scenario that does the harm.
+/// The state of a [`search`].
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum CounterexampleProgress {
+    /// The search is running, and has finished this many forks.
+    Running(u64),
+    /// The search has ended without a result.
+    NotFound,
+    /// The search has ended with the text of a failing scenario.
     Found(String),
 }
 
-impl fmt::Display for News {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            News::Tried(tried) => write!(out, "tried {tried}"),
-            News::Nothing => out.write_str("nothing"),
-            News::Found(text) => write!(out, "found {text}"),
-        }
-    }
-}
-
-impl News {
-    /// Reads what `to_string` wrote.
-    pub fn read(text: &str) -> Option<News> {
-        match text.split_once(' ') {
-            Some(("tried", tried)) => tried.parse().ok().map(News::Tried),
-            Some(("found", text)) => Some(News::Found(text.to_owned())),
-            _ => (text == "nothing").then_some(News::Nothing),
-        }
-    }
-}
-
 /// A job under way.
-pub struct Job {
+struct Job {
     run: Run,
     property: Property,
     futures: Futures,
@@ -103,18 +58,18 @@ pub struct Job {
 
 impl Job {
     /// Begins; `None` when the order cannot be read, or the rule prevents no harm.
-    pub fn new(order: &str) -> Option<Job> {
-        let order = Order::read(order)?;
-        let property = failure_without(order.rule)?;
+    fn new(order: &CounterexampleQuery) -> Option<Job> {
+        let rule = Rule::find(&order.rule)?;
+        let property = failure_without(rule)?;
         let link = link::decode(&order.link).ok()?;
         let mut run = link.run().ok()?;
         run.act(
             Time(link.time_us),
-            Action::Switch(Setting::Rule(order.rule, false)),
+            Action::Switch(Setting::Rule(rule, false)),
         );
         let at = run.world().now();
         let futures = Futures::new(&run, at, SPAN_US, Trouble::ALL.to_vec(), Some(property));
-        let first = u64::from(order.worker) * SHARE + u64::from(order.turn) * (SHARE >> 16);
+        let first = u64::from(order.worker) * SHARE + u64::from(order.attempt) * (SHARE >> 16);
         Some(Job {
             run,
             property,
@@ -124,17 +79,17 @@ impl Job {
     }
 
     /// Does a little of it, and says how it stands.
-    pub fn go_on(&mut self) -> News {
+    fn go_on(&mut self) -> CounterexampleProgress {
         if let Some(shrinker) = &mut self.shrinker {
             if shrinker.step(1) || shrinker.runs() >= MOST_RUNS {
-                return News::Found(shrinker.as_test().to_string());
+                return CounterexampleProgress::Found(shrinker.as_test().to_string());
             }
         } else if self.futures.events() >= MOST_EVENTS {
-            return News::Nothing;
+            return CounterexampleProgress::NotFound;
         } else if let Some(found) = self.futures.go_on(AT_ONCE) {
             self.shrinker = self.begin_to_shrink(&found);
         }
-        News::Tried(self.futures.tried())
+        CounterexampleProgress::Running(self.futures.tried())
     }
 
     /// Nothing for what cannot be made small: another one is looked for then.
@@ -154,31 +109,29 @@ impl Job {
     }
 }
 
-/// Does a job to its end, and tells how it stands from time to time.
-pub fn work(order: &str, tell: &dyn Fn(&str)) {
-    let mut job = Job::new(order);
+/// Runs a search to its end. Calls `report` periodically, and with the final state.
+pub fn search(query: &CounterexampleQuery, report: &mut dyn FnMut(CounterexampleProgress)) {
+    let Some(mut job) = Job::new(query) else {
+        return report(CounterexampleProgress::NotFound);
+    };
     for slice in 0_u64.. {
-        let news = job.as_mut().map_or(News::Nothing, Job::go_on);
-        let is_over = !matches!(news, News::Tried(_));
-        if is_over || slice.is_multiple_of(32) {
-            tell(&news.to_string());
-        }
-        if is_over {
-            return;
+        match job.go_on() {
+            CounterexampleProgress::Running(_) if !slice.is_multiple_of(32) => {}
+            running @ CounterexampleProgress::Running(_) => report(running),
+            finished => return report(finished),
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use std::cell::RefCell;
     use std::sync::Arc;
 
     use super::*;
     use crate::link::{Link, Source};
     use raftworks_sim::Scenario;
 
-    fn order(rule: &str, worker: u32) -> Order {
+    fn order(rule: &str, worker: u32) -> CounterexampleQuery {
         let text = "servers 3\nclient pause 20ms\n".to_owned();
         let link = Link {
             source: Source::Text(text),
@@ -188,25 +141,23 @@ mod tests {
             actions: Vec::new(),
             made: None,
         };
-        Order {
-            rule: Rule::find(rule).unwrap(),
+        CounterexampleQuery {
+            rule: rule.to_owned(),
             worker,
-            turn: 0,
+            attempt: 0,
             link: link::encode(&link),
         }
     }
 
-    fn done(order: &Order) -> News {
-        let told = RefCell::new(Vec::new());
-        work(&order.to_string(), &|news| {
-            told.borrow_mut().push(News::read(news).unwrap());
-        });
-        told.into_inner().pop().unwrap()
+    fn done(order: &CounterexampleQuery) -> CounterexampleProgress {
+        let mut last = None;
+        search(order, &mut |progress| last = Some(progress));
+        last.unwrap()
     }
 
     #[test]
     fn the_reader_s_own_cluster_does_the_harm_that_the_rule_prevents() {
-        let News::Found(text) = done(&order("one-vote", 0)) else {
+        let CounterexampleProgress::Found(text) = done(&order("one-vote", 0)) else {
             panic!("two leaders are found");
         };
         let scenario = Arc::new(Scenario::parse(&text).unwrap());
@@ -217,16 +168,26 @@ mod tests {
         assert!(all.any(|violation| violation.property == Property::ElectionSafety));
         assert!(run.scenario().steps.len() < 7, "{text}");
         // Another worker finds another one, or the same by another way.
-        assert!(matches!(done(&order("one-vote", 1)), News::Found(_)));
+        assert!(matches!(
+            done(&order("one-vote", 1)),
+            CounterexampleProgress::Found(_)
+        ));
     }
 
     #[test]
     fn what_cannot_be_done_is_said_at_once() {
-        assert_eq!(done(&order("noop", 0)), News::Nothing);
-        let said = RefCell::new(String::new());
-        work("no-such-rule 0 0 v=1", &|news| {
-            news.clone_into(&mut said.borrow_mut());
-        });
-        assert_eq!(*said.borrow(), "nothing");
+        assert_eq!(done(&order("noop", 0)), CounterexampleProgress::NotFound);
+        assert_eq!(
+            done(&order("no-such-rule", 0)),
+            CounterexampleProgress::NotFound
+        );
+        let link = "v=9".to_owned();
+        assert_eq!(
+            done(&CounterexampleQuery {
+                link,
+                ..order("one-vote", 0)
+            }),
+            CounterexampleProgress::NotFound
+        );
     }
 }

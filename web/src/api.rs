@@ -12,17 +12,15 @@ use wasm_bindgen::prelude::wasm_bindgen;
 use crate::browser;
 use crate::player::Player;
 
-/// Does a job for the page and calls back with how it stands: what a worker is for
-/// (`static/worker.js`).
+/// The entry point of a Web Worker (`static/worker.js`): performs a request, and passes each
+/// response to `post_message`. The protocol is in the lazily loaded module.
 #[wasm_bindgen]
-pub fn work(order: String, tell: js_sys::Function) {
-    let tell = move |news: &str| {
-        let _ = tell.call1(&JsValue::NULL, &JsValue::from(news));
-    };
+pub fn work(request: JsValue, post_message: js_sys::Function) {
     wasm_bindgen_futures::spawn_local(async move {
         match crate::rooms::lazy::fetch().await {
-            Some(lazy) => (lazy.work)(&order, &tell),
-            None => tell("nothing"),
+            Some(lazy) => (lazy.serve_request)(request, &post_message),
+            // The page treats a message that it cannot decode as a failure.
+            None => drop(post_message.call1(&JsValue::NULL, &JsValue::NULL)),
         }
     });
 }

@@ -28,7 +28,7 @@ pub use storage::{
     BRANCHES, CHAPTER, UNDONE, forget, load, load_for_session, store, store_for_session,
 };
 pub use turns::{Timer, Turns, sleep, soon};
-pub use workers::Workers;
+pub use workers::{WorkerPool, serve_request};
 
 /// URL of the book, relative to the playground.
 pub const BOOK: &str = "book/index.html";

@@ -26,6 +26,11 @@ pub(crate) fn parse_seeds(text: &str) -> Result<Seeds, String> {
 }
 
 impl Seeds {
+    /// Returns the seeds as a range.
+    pub(crate) fn range(self) -> std::ops::Range<u64> {
+        self.from..self.to
+    }
+
     /// Returns the number of seeds.
     pub(crate) fn count(self) -> u64 {
         self.to - self.from

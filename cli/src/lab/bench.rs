@@ -1,36 +1,37 @@
 //! `raftworks bench`: runs a scenario with many seeds and reports a metric, optionally for
 //! several settings.
 
-mod published;
+mod preset;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use raftworks_labs::experiment::charts::{Chart, measured};
-use raftworks_labs::experiment::critical_path::Limit;
-use raftworks_labs::experiment::metric::{Dial, Measure, Setting, Wrong, sweep};
-use raftworks_labs::experiment::statistics::Sample;
-use raftworks_labs::failover::presets::PRESETS;
-use raftworks_labs::{experiment, performance};
+use raftworks_labs::experiment::charts::ChartSize;
+use raftworks_labs::experiment::metric::Metric;
+use raftworks_labs::experiment::variant::{OverrideError, ScenarioVariant, SweepParameter, sweep};
+use raftworks_labs::experiment::{self, Experiment, ExperimentReport};
+use raftworks_labs::failover::presets::FailoverPreset;
+use raftworks_labs::failover::reproduction::Reproduction;
+use raftworks_labs::performance;
+use raftworks_labs::performance::benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
 use raftworks_sim::{Action, Scenario};
 use serde_json::Value;
 
-use super::runs::{CacheArgument, MetricArgument, Runs};
-use super::table::{
-    CHANGE, add_change, cells, columns, compared, csv, lines, numbers, rounded, row, table,
+use super::count;
+use super::printer::{
+    PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
+    print_report, rounded, sample_headings, sample_record, sample_row,
 };
-use super::{count, reproduce};
+use super::runner::{CacheArgument, MetricArgument, run_experiment};
 use crate::diagnostic::{parse_error, with_help};
-use crate::exit::{SUCCESS, print, print_data};
 use crate::fuzz::seeds::{Seeds, parse_seeds};
 use crate::input::{self, cannot};
 use crate::render::svg;
 use crate::shell::this_command;
 
-/// The width and height of a chart, in pixels.
-const SIZE: (f64, f64) = (800.0, 500.0);
+const CHART_SIZE: ChartSize = (800.0, 500.0);
 
 const DEFAULT_SEEDS: Seeds = Seeds { from: 0, to: 1_000 };
 
@@ -41,10 +42,10 @@ pub(crate) struct BenchArguments {
     #[arg(conflicts_with = "preset", required_unless_present = "preset")]
     file: Option<PathBuf>,
     /// Reproduce a published experiment, and fail if the results differ
-    #[arg(long, value_parser = PossibleValuesParser::new(PRESETS.map(|it| it.0)), conflicts_with_all = ["metric", "cache", "others", "dials"])]
+    #[arg(long, value_parser = PossibleValuesParser::new(FailoverPreset::ALL.map(FailoverPreset::name)), conflicts_with_all = ["metric", "cache", "compared", "swept"])]
     preset: Option<String>,
     #[command(flatten)]
-    what: MetricArgument,
+    measured: MetricArgument,
     /// Seed range, end exclusive; each seed is one run [default: 0..1000, or set by the preset]
     #[arg(long, value_name = "A..B", value_parser = parse_seeds)]
     seeds: Option<Seeds>,
@@ -52,10 +53,10 @@ pub(crate) struct BenchArguments {
     cache: CacheArgument,
     /// Compare with other settings, given as scenario lines separated by semicolons (repeatable)
     #[arg(long = "compare", value_name = "SETTINGS", requires = "file")]
-    others: Vec<String>,
+    compared: Vec<String>,
     /// Measure each value of a setting, e.g. "latency 1ms,5ms,20ms" (use twice for a grid)
-    #[arg(long = "sweep", value_name = "SETTING", value_parser = dial, requires = "file", conflicts_with = "others")]
-    dials: Vec<Dial>,
+    #[arg(long = "sweep", value_name = "SETTING", value_parser = sweep_parameter, requires = "file", conflicts_with = "compared")]
+    swept: Vec<SweepParameter>,
     /// Write a chart of the results to an SVG file
     #[arg(short, long, value_name = "FILE.svg", value_parser = svg)]
     output: Option<PathBuf>,
@@ -68,61 +69,70 @@ pub(crate) struct BenchArguments {
 }
 
 /// Parses a setting with a list of values.
-pub(super) fn dial(text: &str) -> Result<Dial, String> {
+pub(super) fn sweep_parameter(text: &str) -> Result<SweepParameter, String> {
     let expected =
         "expected a setting with one comma-separated list of values, such as \"latency 1ms,5ms\"";
-    Dial::parse(text).ok_or_else(|| expected.to_owned())
+    SweepParameter::parse(text).ok_or_else(|| expected.to_owned())
 }
 
 /// Runs the command.
 pub(crate) fn run(arguments: &BenchArguments) -> Result<u8, String> {
-    let known = |name: &String| PRESETS.into_iter().find(|it| it.0 == *name);
-    if let Some((_, preset)) = arguments.preset.as_ref().and_then(known) {
-        return published::run(preset, arguments);
+    let is_selected = |it: &FailoverPreset| arguments.preset.as_deref() == Some(it.name());
+    if let Some(preset) = FailoverPreset::ALL.into_iter().find(is_selected) {
+        let seeds = arguments.seeds.map(Seeds::range);
+        return run_and_print(&Reproduction { preset, seeds }, arguments);
     }
     let Some(file) = &arguments.file else {
         return Err("expected a scenario file or --preset".to_owned());
     };
-    let settings = settings(file, arguments)?;
-    let scenarios: Vec<Arc<Scenario>> =
-        settings.iter().map(|it| Arc::clone(&it.scenario)).collect();
-    let seeds = arguments.seeds.unwrap_or(DEFAULT_SEEDS);
-    let mut runs = Runs::new(arguments.what.metric, seeds, &arguments.cache)?;
-    let samples = runs.of(&scenarios)?;
-    let limits: Vec<Option<Limit>> = scenarios.iter().map(|it| runs.limit(it)).collect();
-    report(arguments, runs.seeds.count(), &settings, &samples, &limits)?;
-    if let Some(path) = &arguments.output {
-        let names: Vec<&str> = settings.iter().map(|it| it.name.as_str()).collect();
-        let chart = measured(
-            arguments.what.metric,
-            &arguments.dials,
-            &names,
-            &samples,
-            SIZE,
-        );
-        draw(path, &chart)?;
-    }
-    Ok(SUCCESS)
+    let benchmark = Benchmark {
+        metric: arguments.measured.metric,
+        variants: variants(file, arguments)?,
+        swept: arguments.swept.clone(),
+        seeds: arguments.seeds.unwrap_or(DEFAULT_SEEDS).range(),
+        bottlenecks: BottleneckScope::All,
+    };
+    run_and_print(&benchmark, arguments)
 }
 
-/// Formats an error in the settings that `option` adds to the scenario `text`.
-pub(super) fn invalid(option: &str, text: &str, wrong: &Wrong) -> String {
-    // The settings are parsed as extra lines after the scenario's own.
-    let mut error = *wrong.error.clone();
+fn run_and_print<E>(experiment: &E, arguments: &BenchArguments) -> Result<u8, String>
+where
+    E: Experiment<Report: PrintableReport + ExperimentReport>,
+{
+    let report = run_experiment(experiment, &arguments.cache)?;
+    let format = if arguments.csv {
+        ReportFormat::Csv
+    } else {
+        ReportFormat::JsonLines.or_text_unless(arguments.json)
+    };
+    let exit_code = print_report(&report, format)?;
+    if let Some(path) = &arguments.output
+        && let Some(chart) = report.chart(CHART_SIZE)
+    {
+        let svg = chart.to_svg(&this_command());
+        std::fs::write(path, svg).map_err(|error| cannot("write", path, &error))?;
+    }
+    Ok(exit_code)
+}
+
+/// Formats an error in the overrides that `option` applies to the scenario `text`.
+pub(super) fn override_error(option: &str, text: &str, invalid: &OverrideError) -> String {
+    // The overrides are parsed as extra lines after the scenario's own.
+    let (overrides, mut error) = (&invalid.overrides, *invalid.error.clone());
     error.line = error.line.saturating_sub(text.lines().count() as u32);
     if error.line == 0 {
-        let (settings, problem) = (&wrong.settings, error.problem());
-        return format!("{option}: \"{settings}\" conflicts with the scenario: {problem}");
+        let problem = error.problem();
+        return format!("{option}: \"{overrides}\" conflicts with the scenario: {problem}");
     }
-    parse_error(option, &wrong.settings.replace(';', "\n"), &error)
+    parse_error(option, &overrides.replace(';', "\n"), &error)
 }
 
-/// Reads a scenario, and checks that it sends requests if the metric needs them.
-pub(super) fn measurable(file: &Path, measure: Measure) -> Result<(Scenario, String), String> {
+/// Reads a scenario and its text, and checks that it sends requests if the metric needs them.
+pub(super) fn read_measurable(file: &Path, metric: Metric) -> Result<(Scenario, String), String> {
     let (scenario, text) = input::scenario_with_text(file)?;
     let mut actions = scenario.steps.iter().filter_map(|step| step.order.action());
-    let asks = !scenario.cluster.clients.is_empty() || actions.any(Action::is_request);
-    if matches!(measure, Measure::Latency | Measure::Throughput) && !asks {
+    let sends_requests = !scenario.cluster.clients.is_empty() || actions.any(Action::is_request);
+    if metric.needs_requests() && !sends_requests {
         return Err(with_help(
             &format!("{} sends no requests to measure", input::name(file)),
             "add a client, such as \"client pause 20ms\"",
@@ -131,94 +141,88 @@ pub(super) fn measurable(file: &Path, measure: Measure) -> Result<(Scenario, Str
     Ok((scenario, text))
 }
 
-/// Returns the settings to measure, in output order.
-fn settings(file: &Path, arguments: &BenchArguments) -> Result<Vec<Setting>, String> {
-    let (scenario, text) = measurable(file, arguments.what.metric)?;
-    match &arguments.dials[..] {
-        [] => {
-            let first = Setting {
+/// Returns the variants to measure, in output order.
+fn variants(file: &Path, arguments: &BenchArguments) -> Result<Vec<ScenarioVariant>, String> {
+    let (scenario, text) = read_measurable(file, arguments.measured.metric)?;
+    match arguments.swept.len() {
+        0 => {
+            let baseline = ScenarioVariant {
                 name: "baseline".to_owned(),
-                values: Vec::new(),
+                assignments: Vec::new(),
                 scenario: Arc::new(scenario),
             };
-            let others = arguments.others.iter().map(|it| Setting::of(&text, it));
-            let all = std::iter::once(Ok(first)).chain(others);
-            all.collect::<Result<_, _>>()
-                .map_err(|wrong| invalid("--compare", &text, &wrong))
+            let compared = arguments
+                .compared
+                .iter()
+                .map(|it| ScenarioVariant::new(&text, it));
+            let variants: Result<_, _> = std::iter::once(Ok(baseline)).chain(compared).collect();
+            variants.map_err(|error| override_error("--compare", &text, &error))
         }
-        dials @ ([_] | [_, _]) => {
-            sweep(&text, dials).map_err(|wrong| invalid("--sweep", &text, &wrong))
+        1 | 2 => {
+            sweep(&text, &arguments.swept).map_err(|error| override_error("--sweep", &text, &error))
         }
         _ => Err("--sweep can be used at most twice".to_owned()),
     }
 }
 
-/// Prints the results as a table, JSON or CSV.
-fn report(
-    arguments: &BenchArguments,
-    runs: u64,
-    settings: &[Setting],
-    samples: &[Sample],
-    limits: &[Option<Limit>],
-) -> Result<(), String> {
-    let measure = arguments.what.metric;
-    let is_compared = !arguments.others.is_empty();
-    let all = settings.iter().zip(samples).enumerate();
-    let changes = samples.iter().enumerate().map(|(index, sample)| {
-        let first = samples.first().filter(|_| is_compared && index > 0)?;
-        Some(sample.compare(first, measure.middle()))
-    });
-    let changes: Vec<_> = changes.collect();
-    if arguments.json || arguments.csv {
-        let record = |(index, (setting, sample)): (usize, (&Setting, &Sample))| {
-            let mut record = numbers(sample, measure.middle());
-            record["runs"] = runs.into();
-            record["samples"] = sample.values().len().into();
-            record["settings"] = setting.name.as_str().into();
-            record["command"] = this_command().into();
-            for (dial, value) in &setting.values {
-                record[dial.as_str()] = value.as_str().into();
-            }
-            if limits.iter().any(Option::is_some) {
-                let limit = limits[index];
-                record["bottleneck"] = limit.map(|limit| limit.part.name()).into();
-                record["bottleneck_share"] = limit.and_then(|it| rounded(it.share).as_f64()).into();
-            }
-            if is_compared {
-                add_change(&mut record, changes[index].as_ref());
-            }
-            record
-        };
-        let records: Vec<Value> = all.map(record).collect();
-        return print_data(&if arguments.csv {
-            csv(&records)
-        } else {
-            lines(&records)
-        });
+impl PrintableReport for BenchmarkReport {
+    fn text(&self) -> TextReport {
+        let Benchmark {
+            metric,
+            variants,
+            seeds,
+            ..
+        } = &self.benchmark;
+        let mut headings = sample_headings("Setting", *metric);
+        headings.extend(
+            self.benchmark
+                .is_comparison()
+                .then(|| RATIO_HEADING.to_owned()),
+        );
+        let mut rows = vec![headings];
+        for (index, (variant, sample)) in variants.iter().zip(&self.samples).enumerate() {
+            let mut row = sample_row(variant.name.clone(), *metric, sample);
+            row.extend(self.ratio_to_baseline(index).as_ref().map(format_ratio));
+            rows.push(row);
+        }
+        // The text output names the bottleneck of the first variant only.
+        let bottleneck = self.bottlenecks.iter().take(1).flatten();
+        let (name, _) = experiment::words::measured(*metric);
+        TextReport {
+            title: format!("{name}, {}", count(seeds.end - seeds.start, "run")),
+            rows,
+            notes: bottleneck
+                .map(|it| format!("Bottleneck: {}", performance::words::bottleneck(it)))
+                .collect(),
+        }
     }
-    let (name, _) = experiment::words::measured(measure);
-    let headings = ["Setting"].into_iter().chain(columns(measure));
-    let mut rows = vec![cells(headings.chain(is_compared.then_some(CHANGE)))];
-    rows.extend(all.map(|(index, (setting, sample))| {
-        let mut line = vec![setting.name.clone()];
-        line.extend(row(measure, sample));
-        line.extend(changes[index].as_ref().map(compared));
-        line
-    }));
-    // The text output names the bottleneck of the first setting only.
-    let limit = limits.first().copied().flatten();
-    let bottleneck =
-        limit.map(|limit| format!("Bottleneck: {}\n", performance::words::limit(&limit)));
-    print(&format!(
-        "{name}, {}\n{}{}{}",
-        count(runs, "run"),
-        table(&rows),
-        bottleneck.unwrap_or_default(),
-        reproduce()
-    ))
-}
 
-fn draw(path: &Path, chart: &Chart) -> Result<(), String> {
-    let svg = chart.to_svg(&this_command());
-    std::fs::write(path, svg).map_err(|error| cannot("write", path, &error))
+    fn records(&self) -> Vec<Value> {
+        let has_bottlenecks = self.bottlenecks.iter().any(Option::is_some);
+        let results = self
+            .benchmark
+            .variants
+            .iter()
+            .zip(&self.samples)
+            .zip(&self.bottlenecks);
+        let mut records = Vec::new();
+        for (index, ((variant, sample), bottleneck)) in results.enumerate() {
+            let mut record = sample_record(sample, self.benchmark.metric.statistic());
+            record["runs"] = sample.run_count().into();
+            record["samples"] = sample.values().len().into();
+            record["settings"] = variant.name.as_str().into();
+            for (parameter, value) in &variant.assignments {
+                record[parameter] = value.as_str().into();
+            }
+            if has_bottlenecks {
+                record["bottleneck"] = bottleneck.map(|it| it.source.name()).into();
+                record["bottleneck_share"] = bottleneck.map_or(Value::Null, |it| rounded(it.share));
+            }
+            if self.benchmark.is_comparison() {
+                insert_ratio(&mut record, self.ratio_to_baseline(index));
+            }
+            records.push(record);
+        }
+        records
+    }
 }

@@ -1,19 +1,21 @@
 //! `raftworks load-test`: finds the highest request rate that a cluster sustains.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use clap::Args;
-use raftworks_labs::experiment::metric::Measure;
-use raftworks_labs::performance::search::{loaded, saturation};
+use raftworks_labs::experiment::metric::Metric;
+use raftworks_labs::experiment::statistics::Statistic;
+use raftworks_labs::performance::load::{LoadReport, LoadTest};
 use serde_json::{Value, json};
 
-use super::reproduce;
-use super::runs::{CacheArgument, Runs};
-use super::table::{cells, columns, numbers, row, table};
-use crate::exit::{SUCCESS, print, print_json};
+use super::printer::{
+    PrintableReport, ReportFormat, TextReport, print_report, sample_headings, sample_record,
+    sample_row,
+};
+use super::runner::{CacheArgument, run_experiment};
 use crate::fuzz::seeds::{Seeds, parse_seeds};
 use crate::input;
-use crate::shell::this_command;
 
 /// Arguments of `raftworks load-test`.
 #[derive(Args)]
@@ -32,58 +34,55 @@ pub(crate) struct LoadArguments {
 
 /// Runs the command.
 pub(crate) fn run(arguments: &LoadArguments) -> Result<u8, String> {
-    let scenario = input::scenario(&arguments.file)?;
-    let mut runs = Runs::new(Measure::Latency, arguments.seeds, &arguments.cache)?;
-    let loaded = |rate: u64| loaded(&scenario, rate);
-    let throughput = Measure::Throughput.of_run(&loaded(100), runs.seeds.from);
+    let test = LoadTest {
+        scenario: Arc::new(input::scenario(&arguments.file)?),
+        seeds: arguments.seeds.range(),
+        finds_bottleneck: false,
+    };
+    let throughput = Metric::Throughput.measure(&test.scenario_at(100), test.seeds.start);
     if throughput.iter().sum::<f64>() == 0.0 {
         let file = input::name(&arguments.file);
         return Err(format!(
             "the cluster in {file} does not complete any requests"
         ));
     }
-    let mut all = Vec::new();
-    saturation(&mut all, |rate| {
-        let mut samples = runs.of(&[loaded(rate)])?;
-        samples
-            .pop()
-            .ok_or_else(|| "the seed range is empty".to_owned())
-    })?;
-    let highest = all.iter().rfind(|load| load.is_borne);
-    let highest = highest.map(|load| load.a_second);
-    let saturates = all.last().is_some_and(|load| !load.is_borne);
-    if arguments.json {
-        let tried = all.iter().map(|load| {
-            let mut record = numbers(&load.latency, Some(0.5));
-            record["requests_per_second"] = load.a_second.into();
-            record["sustained"] = load.is_borne.into();
+    let report = run_experiment(&test, &arguments.cache)?;
+    print_report(&report, ReportFormat::Json.or_text_unless(arguments.json))
+}
+
+impl PrintableReport for LoadReport {
+    fn text(&self) -> TextReport {
+        let mut rows = vec![sample_headings("Load (requests/s)", Metric::Latency)];
+        let levels = self.levels.iter();
+        rows.extend(
+            levels.map(|it| sample_row(it.rate.to_string(), Metric::Latency, &it.latency_ms)),
+        );
+        let rate = self.max_sustained_rate().unwrap_or_default();
+        let reason = if self.saturates() {
+            "above this, median latency more than triples"
+        } else {
+            "higher rates were not tested"
+        };
+        TextReport {
+            title: "Latency under load".to_owned(),
+            rows,
+            notes: vec![format!(
+                "Highest sustained load: {rate} requests/s ({reason})"
+            )],
+        }
+    }
+
+    fn records(&self) -> Vec<Value> {
+        let tried = self.levels.iter().map(|level| {
+            let mut record = sample_record(&level.latency_ms, Statistic::MEDIAN);
+            record["requests_per_second"] = level.rate.into();
+            record["sustained"] = level.is_sustained.into();
             record
         });
-        print_json(&json!({
-            "max_requests_per_second": highest,
-            "saturates": saturates,
+        vec![json!({
+            "max_requests_per_second": self.max_sustained_rate(),
+            "saturates": self.saturates(),
             "tried": tried.collect::<Vec<Value>>(),
-            "command": this_command(),
-        }))?;
-        return Ok(SUCCESS);
+        })]
     }
-    let headings = ["Load (requests/s)"].into_iter();
-    let mut rows = vec![cells(headings.chain(columns(Measure::Latency)))];
-    rows.extend(all.iter().map(|load| {
-        let mut line = vec![load.a_second.to_string()];
-        line.extend(row(Measure::Latency, &load.latency));
-        line
-    }));
-    let reason = if saturates {
-        "above this, median latency more than triples"
-    } else {
-        "higher rates were not tested"
-    };
-    print(&format!(
-        "Latency under load\n{}Highest sustained load: {} requests/s ({reason})\n{}",
-        table(&rows),
-        highest.unwrap_or_default(),
-        reproduce()
-    ))?;
-    Ok(SUCCESS)
 }

@@ -1,16 +1,19 @@
 //! `raftworks plan timeouts`: recommends or evaluates election timeouts for a network.
 
 use clap::Args;
-use raftworks_labs::failover::advice::{Conditions, DISKS, HEARTBEATS, ROUND_TRIPS, SERVERS};
+use raftworks_labs::failover::advice::{
+    DISK_RANGE_US, HEARTBEAT_RANGE_US, NetworkConditions, ROUND_TRIP_RANGE_US, SERVER_RANGE,
+    TimeoutAssessment, TimeoutSearch,
+};
+use raftworks_labs::failover::case::TimeoutRange;
 use raftworks_sim::Time;
 use raftworks_sim::scenario::{Us, parse_time};
-use serde_json::json;
+use serde_json::{Value, json};
 
-use super::reproduce;
+use super::printer::{PrintableReport, ReportFormat, TextReport, print_report};
+use super::runner::{CacheArgument, run_experiment};
 use super::table::cell;
-use crate::exit::{SUCCESS, print};
 use crate::run::parse_until;
-use crate::shell::this_command;
 
 /// Arguments of `raftworks plan timeouts`.
 #[derive(Args)]
@@ -31,89 +34,112 @@ pub(crate) struct TimeoutArguments {
     #[arg(long, value_name = "FRACTION", default_value_t = 0.001, value_parser = super::probability)]
     loss: f64,
     /// Evaluate this range instead of recommending one, e.g. 150ms..300ms
-    #[arg(long, value_name = "MIN..MAX", value_parser = timeouts)]
-    election_timeout: Option<(u64, u64)>,
+    #[arg(long, value_name = "MIN..MAX", value_parser = parse_timeout_range)]
+    election_timeout: Option<TimeoutRange>,
     /// Cluster size, used to estimate spurious elections
-    #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u64).range(SERVERS))]
+    #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u64).range(SERVER_RANGE))]
     servers: u64,
     /// Print the results as JSON
     #[arg(long)]
     json: bool,
 }
 
-/// Parses an election timeout range into microseconds.
-fn timeouts(text: &str) -> Result<(u64, u64), String> {
-    let ends = text.split_once("..");
-    let ends = ends.and_then(|(from, to)| Some((parse_time(from)?.0, parse_time(to)?.0)));
-    ends.filter(|(from, to)| 0 < *from && from <= to)
+fn parse_timeout_range(text: &str) -> Result<TimeoutRange, String> {
+    let range = text.split_once("..");
+    let range = range.and_then(|(min, max)| Some((parse_time(min)?.0, parse_time(max)?.0)));
+    range
+        .filter(|(min_us, max_us)| 0 < *min_us && min_us <= max_us)
         .ok_or_else(|| "expected a range of durations, such as 150ms..300ms".to_owned())
 }
 
 /// Runs the command.
 pub(crate) fn run(arguments: &TimeoutArguments) -> Result<u8, String> {
-    let round_trip = arguments.round_trip.0;
-    for (name, Time(us), bounds) in [
-        ("round-trip", arguments.round_trip, ROUND_TRIPS),
-        ("disk", arguments.disk, DISKS),
-        ("heartbeat", arguments.heartbeat, HEARTBEATS),
-    ] {
-        if !bounds.contains(&us) {
-            let (least, most) = (Us(*bounds.start()), Us(*bounds.end()));
-            return Err(format!(
-                "--{name}: expected a duration from {least} to {most}"
-            ));
-        }
-    }
-    let slow = arguments.round_trip_p99.map_or(4 * round_trip, |it| it.0);
-    if slow < round_trip {
-        return Err("--round-trip-p99 must not be less than --round-trip".to_owned());
-    }
-    let conditions = Conditions {
-        round_trip,
-        slow_round_trip: slow,
-        disk: arguments.disk.0,
-        heartbeat: arguments.heartbeat.0,
-        loss: arguments.loss,
-        servers: arguments.servers,
-    };
-    let advice = match arguments.election_timeout {
-        Some((from, _)) if from <= conditions.heartbeat => {
+    let conditions = conditions(arguments)?;
+    let (label, candidates) = match arguments.election_timeout {
+        Some((min_us, _)) if min_us <= conditions.heartbeat_us => {
             return Err("--election-timeout must be longer than --heartbeat".to_owned());
         }
-        Some(own) => conditions.judge(own),
-        None => conditions.advice(),
+        Some(range) => ("Evaluated", vec![range]),
+        None => ("Recommended", conditions.candidates()),
     };
-    let advice = advice.ok_or("the message loss is so high that no timeout is long enough")?;
-    let (from, to) = advice.election_timeout;
-    let part = |part| advice.without_leader.took.quantile(part);
-    if part(0.5).is_infinite() {
+    if candidates.is_empty() {
+        return Err("the message loss is so high that no timeout is long enough".to_owned());
+    }
+    let search = TimeoutSearch {
+        conditions,
+        candidates,
+        current: None,
+    };
+    let assessment = run_experiment(&search, &CacheArgument::default())?.best;
+    if assessment.failover_ms.quantile(0.5).is_infinite() {
         return Err("most simulated failovers did not complete with these settings".to_owned());
     }
-    print(&if arguments.json {
-        let report = json!({
-            "election_timeout_us": [from, to],
-            "command": this_command(),
-            "spurious_elections_per_year": advice.needless_a_year,
-            "failover_ms": { "p50": part(0.5), "p90": part(0.9), "p99": part(0.99) },
-        });
-        format!("{report}\n")
-    } else {
-        let label = match arguments.election_timeout {
-            Some(_) => "Evaluated",
-            None => "Recommended",
-        };
-        let ms = |us: u64| us.div_ceil(1_000);
-        format!(
-            "{label}: election-timeout {}ms..{}ms\n\
-             Failover time: p50 {} ms, p99 {} ms\n\
-             Spurious elections: at most {:.1} per year\n{}",
-            ms(from),
-            ms(to),
-            cell(part(0.5)),
-            cell(part(0.99)),
-            advice.needless_a_year,
-            reproduce()
-        )
-    })?;
-    Ok(SUCCESS)
+    let format = ReportFormat::JsonLines.or_text_unless(arguments.json);
+    print_report(&LabeledAssessment { label, assessment }, format)
+}
+
+/// Validates the options that describe the network.
+fn conditions(arguments: &TimeoutArguments) -> Result<NetworkConditions, String> {
+    for (name, Time(us), range) in [
+        ("round-trip", arguments.round_trip, ROUND_TRIP_RANGE_US),
+        ("disk", arguments.disk, DISK_RANGE_US),
+        ("heartbeat", arguments.heartbeat, HEARTBEAT_RANGE_US),
+    ] {
+        if !range.contains(&us) {
+            let (min, max) = (Us(*range.start()), Us(*range.end()));
+            return Err(format!("--{name}: expected a duration from {min} to {max}"));
+        }
+    }
+    let round_trip_us = arguments.round_trip.0;
+    let round_trip_p99_us = arguments
+        .round_trip_p99
+        .map_or(4 * round_trip_us, |it| it.0);
+    if round_trip_p99_us < round_trip_us {
+        return Err("--round-trip-p99 must not be less than --round-trip".to_owned());
+    }
+    Ok(NetworkConditions {
+        round_trip_us,
+        round_trip_p99_us,
+        disk_us: arguments.disk.0,
+        heartbeat_us: arguments.heartbeat.0,
+        loss: arguments.loss,
+        servers: arguments.servers,
+    })
+}
+
+/// An assessment, with a label that says whether its range was given or recommended.
+struct LabeledAssessment {
+    label: &'static str,
+    assessment: TimeoutAssessment,
+}
+
+impl PrintableReport for LabeledAssessment {
+    fn text(&self) -> TextReport {
+        let TimeoutAssessment {
+            election_timeout,
+            spurious_per_year,
+            failover_ms,
+        } = &self.assessment;
+        let [min_ms, max_ms] =
+            [election_timeout.0, election_timeout.1].map(|us| us.div_ceil(1_000));
+        let [p50, p99] = [0.5, 0.99].map(|fraction| cell(failover_ms.quantile(fraction)));
+        TextReport {
+            title: format!("{}: election-timeout {min_ms}ms..{max_ms}ms", self.label),
+            rows: Vec::new(),
+            notes: vec![
+                format!("Failover time: p50 {p50} ms, p99 {p99} ms"),
+                format!("Spurious elections: at most {spurious_per_year:.1} per year"),
+            ],
+        }
+    }
+
+    fn records(&self) -> Vec<Value> {
+        let assessment = &self.assessment;
+        let [p50, p90, p99] = [0.5, 0.9, 0.99].map(|it| assessment.failover_ms.quantile(it));
+        vec![json!({
+            "election_timeout_us": assessment.election_timeout,
+            "spurious_elections_per_year": assessment.spurious_per_year,
+            "failover_ms": { "p50": p50, "p90": p90, "p99": p99 },
+        })]
+    }
 }

@@ -3,18 +3,20 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use raftworks_labs::experiment;
-use raftworks_labs::experiment::metric::{Dial, Setting};
-use raftworks_labs::performance::search::tune;
+use raftworks_labs::experiment::variant::SweepParameter;
+use raftworks_labs::experiment::words;
+use raftworks_labs::performance::tuning::{Tuning, TuningReport};
 use serde_json::{Value, json};
 
-use super::bench::{dial, invalid, measurable};
-use super::runs::{CacheArgument, MetricArgument, Runs};
-use super::table::{CHANGE, add_change, cells, compared, table};
-use super::{count, reproduce};
-use crate::exit::{SUCCESS, print, print_json};
+use super::bench::{override_error, read_measurable, sweep_parameter};
+use super::count;
+use super::printer::{
+    PrintableReport, RATIO_HEADING, ReportFormat, TextReport, format_ratio, insert_ratio,
+    print_report,
+};
+use super::runner::{CacheArgument, MetricArgument, run_experiment};
+use super::table::cells;
 use crate::fuzz::seeds::{Seeds, parse_seeds};
-use crate::shell::this_command;
 
 /// Arguments of `raftworks tune`.
 #[derive(Args)]
@@ -22,10 +24,10 @@ pub(crate) struct TuneArguments {
     /// Scenario file
     file: PathBuf,
     /// Setting and values to try, e.g. "heartbeat 20ms,50ms" (repeatable)
-    #[arg(long = "try", value_name = "SETTING", value_parser = dial, required = true)]
-    dials: Vec<Dial>,
+    #[arg(long = "try", value_name = "SETTING", value_parser = sweep_parameter, required = true)]
+    parameters: Vec<SweepParameter>,
     #[command(flatten)]
-    what: MetricArgument,
+    measured: MetricArgument,
     /// Seed range, end exclusive; each seed is one run
     #[arg(long, value_name = "A..B", value_parser = parse_seeds, default_value = "0..1000")]
     seeds: Seeds,
@@ -38,49 +40,49 @@ pub(crate) struct TuneArguments {
 
 /// Runs the command.
 pub(crate) fn run(arguments: &TuneArguments) -> Result<u8, String> {
-    let measure = arguments.what.metric;
-    let (_, text) = measurable(&arguments.file, measure)?;
-    for dial in &arguments.dials {
-        for value in &dial.values {
-            Setting::of(&text, &dial.at(value)).map_err(|wrong| invalid("--try", &text, &wrong))?;
+    let metric = arguments.measured.metric;
+    let (_, text) = read_measurable(&arguments.file, metric)?;
+    let tuning = Tuning::new(
+        &text,
+        metric,
+        arguments.parameters.clone(),
+        arguments.seeds.range(),
+    )
+    .map_err(|error| override_error("--try", &text, &error))?;
+    let report = run_experiment(&tuning, &arguments.cache)?;
+    print_report(&report, ReportFormat::Json.or_text_unless(arguments.json))
+}
+
+impl PrintableReport for TuningReport {
+    fn text(&self) -> TextReport {
+        let mut rows = vec![cells(["Setting", RATIO_HEADING, "Decision"])];
+        rows.extend(self.attempts.iter().map(|attempt| {
+            let decision = if attempt.is_kept { "kept" } else { "discarded" };
+            cells([&attempt.line, &format_ratio(&attempt.ratio), decision])
+        }));
+        let conclusion = match self.best_overrides() {
+            Some(overrides) => format!("Best settings: {overrides}"),
+            None => "No setting gave a significant improvement of 5% or more.".to_owned(),
+        };
+        let (name, _) = words::measured(self.metric);
+        let runs = count(self.samples[0].run_count() as u64, "run");
+        TextReport {
+            title: format!("{name}, {runs} per setting"),
+            rows,
+            notes: vec![conclusion],
         }
     }
-    let mut runs = Runs::new(measure, arguments.seeds, &arguments.cache)?;
-    let (tried, kept) = tune(measure, &arguments.dials, |lines| {
-        // Each value is valid on its own, but a combination may not be.
-        let Ok(setting) = Setting::of(&text, &lines.join(";")) else {
-            return Ok(None);
-        };
-        runs.of(&[setting.scenario])
-            .map(|mut samples| samples.pop())
-    })?;
-    if arguments.json {
-        let tried = tried.iter().map(|it| {
-            let mut record = json!({ "settings": it.line, "kept": it.is_kept });
-            add_change(&mut record, Some(&it.change));
+
+    fn records(&self) -> Vec<Value> {
+        let tried = self.attempts.iter().map(|attempt| {
+            let mut record = json!({ "settings": attempt.line, "kept": attempt.is_kept });
+            insert_ratio(&mut record, Some(attempt.ratio));
             record
         });
-        let tried: Vec<Value> = tried.collect();
-        let (runs, command) = (arguments.seeds.count(), this_command());
-        print_json(&json!({ "tried": tried, "best": kept, "runs": runs, "command": command }))?;
-        return Ok(SUCCESS);
+        vec![json!({
+            "tried": tried.collect::<Vec<Value>>(),
+            "best": self.best_lines,
+            "runs": self.samples[0].run_count(),
+        })]
     }
-    let mut rows = vec![cells(["Setting", CHANGE, "Decision"])];
-    rows.extend(tried.iter().map(|it| {
-        let decision = if it.is_kept { "kept" } else { "discarded" };
-        vec![it.line.clone(), compared(&it.change), decision.to_owned()]
-    }));
-    let best = if kept.is_empty() {
-        "No setting gave a significant improvement of 5% or more.".to_owned()
-    } else {
-        format!("Best settings: {}", kept.join("; "))
-    };
-    let (name, _) = experiment::words::measured(measure);
-    let runs = count(arguments.seeds.count(), "run");
-    print(&format!(
-        "{name}, {runs} per setting\n{}{best}\n{}",
-        table(&rows),
-        reproduce()
-    ))?;
-    Ok(SUCCESS)
 }

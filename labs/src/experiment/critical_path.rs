@@ -1,179 +1,273 @@
-//! What holds a cluster back? Each answer is followed back to its question: the last thing that it
-//! waited for, what that waited for, and so on. Where the time went is what would have to be
-//! quicker, and nothing else.
+//! Finds the bottleneck of a cluster by critical path analysis.
+//!
+//! Every event has one cause: the last event that it had to wait for. Following the causes from a
+//! response back to its request gives the request's critical path, for example client → leader →
+//! follower's disk → leader → client. Only speeding up something on that path lowers the latency,
+//! so the bottleneck is the [`DelaySource`] with the largest share of all paths.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Arc;
 
 use raftworks_sim::{Address, EventKind, Host, Index, MessageId, Scenario, ServerId, World};
 
-use crate::experiment::metric::Measure;
-use crate::experiment::outage::{at_any_moment, watch};
+use super::metric::Metric;
+use super::outage::{run_to_end, with_heartbeat_phase};
+use super::{Probe, Series, SeriesResults};
 
-/// What a request may wait for.
+/// The number of runs that suffices to find a bottleneck.
+const MAX_RUNS: u64 = 10;
+/// The number of events of a run that are analyzed.
+const MAX_EVENTS: usize = 500_000;
+/// The share of all disk time above which the leader's disk alone is the bottleneck.
+const LEADER_DISK_SHARE: f64 = 0.8;
+
+/// Something that a request waits for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Part {
-    /// Messages between clients and servers.
+pub enum DelaySource {
+    /// Network latency between clients and servers.
     Clients,
-    /// Messages between servers.
+    /// Network latency between servers.
     Network,
-    /// Room on links between servers, which carry only so many bytes a second.
+    /// Transmission on links with limited bandwidth.
     Bandwidth,
-    /// The leader's disk, while others are quicker.
+    /// The leader's disk, if it is slower than the others.
     LeaderDisk,
-    /// The disks of those who store a write.
+    /// The disks of all servers that persist a write.
     Disks,
-    /// The state machine.
+    /// Applying entries.
     StateMachine,
-    /// A server or a link that lets messages wait.
-    Turn,
-    /// A leader, or a message that was lost: nothing but a timer went on.
+    /// A busy or stalled server or link.
+    Stalls,
+    /// A timeout, as before an election or a retry.
     Timer,
-    /// Nothing: the clients did not ask.
-    Pauses,
+    /// Time in which the clients had no request outstanding.
+    Idle,
 }
 
-/// All of them, with their names for programs.
-pub const PARTS: [(&str, Part); 9] = [
-    ("clients", Part::Clients),
-    ("network", Part::Network),
-    ("bandwidth", Part::Bandwidth),
-    ("leader-disk", Part::LeaderDisk),
-    ("disks", Part::Disks),
-    ("state-machine", Part::StateMachine),
-    ("stalls", Part::Turn),
-    ("timer", Part::Timer),
-    ("idle", Part::Pauses),
-];
+impl DelaySource {
+    /// All sources, in the order of their discriminants.
+    const ALL: [DelaySource; 9] = [
+        DelaySource::Clients,
+        DelaySource::Network,
+        DelaySource::Bandwidth,
+        DelaySource::LeaderDisk,
+        DelaySource::Disks,
+        DelaySource::StateMachine,
+        DelaySource::Stalls,
+        DelaySource::Timer,
+        DelaySource::Idle,
+    ];
 
-/// So many runs tell.
-pub const RUNS: u64 = 10;
-/// What happens later in a run is no different.
-const MOST_EVENTS: usize = 500_000;
+    /// Returns its name in JSON and CSV output.
+    pub fn name(self) -> &'static str {
+        match self {
+            DelaySource::Clients => "clients",
+            DelaySource::Network => "network",
+            DelaySource::Bandwidth => "bandwidth",
+            DelaySource::LeaderDisk => "leader-disk",
+            DelaySource::Disks => "disks",
+            DelaySource::StateMachine => "state-machine",
+            DelaySource::Stalls => "stalls",
+            DelaySource::Timer => "timer",
+            DelaySource::Idle => "idle",
+        }
+    }
+}
 
-/// Something for each of [`PARTS`].
-type Parts = [f64; PARTS.len()];
-
-/// Where the time went, in the order of [`PARTS`]: first the shares of each answer, added up, so
-/// that a long one counts no more than others; then the time of all clients, in microseconds.
-#[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct Spent(pub [f64; 2 * PARTS.len()]);
-
-/// A leader whose disk takes so much of the time that goes into disks is alone with that.
-const ALONE: f64 = 0.8;
-
-/// What holds a cluster back the most.
+/// The largest source of delay.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Limit {
-    /// What it is.
-    pub part: Part,
+pub struct Bottleneck {
+    /// The source.
+    pub source: DelaySource,
     /// Its share of the time, from 0 to 1.
     pub share: f64,
 }
 
-impl Spent {
-    /// What came of several runs.
-    pub fn sum(runs: impl IntoIterator<Item = Spent>) -> Spent {
-        let mut all = Spent::default();
-        for Spent(run) in runs {
-            all.0.iter_mut().zip(run).for_each(|(sum, us)| *sum += us);
+impl Bottleneck {
+    /// Returns the series that [`Bottleneck::find`] needs, which uses the first few of `seeds`.
+    pub fn series(scenario: &Arc<Scenario>, seeds: &Range<u64>) -> Series {
+        Series {
+            scenario: Arc::clone(scenario),
+            probe: Probe::CriticalPath,
+            seeds: seeds.start..seeds.end.min(seeds.start.saturating_add(MAX_RUNS)),
         }
-        all
     }
 
-    /// What holds back the answers, or how many there are; nothing for whatever else is measured,
-    /// and where there are none.
-    pub fn limit(&self, measure: Measure) -> Option<Limit> {
-        let (answers, time) = self.0.split_at(PARTS.len());
-        let mut parts: Parts = match measure {
-            Measure::Latency => answers.try_into().ok()?,
-            // Whoever gets an answer sooner asks on sooner, but for their pauses.
-            Measure::Throughput => time.try_into().ok()?,
+    /// Finds the bottleneck of latency or throughput. Returns `None` for other metrics, if the
+    /// series is incomplete, or if no request completed.
+    pub fn find(results: &SeriesResults, metric: Metric) -> Option<Bottleneck> {
+        let runs = results.trials().map(|(_, values)| values);
+        let total = results.is_complete().then(|| LatencyBreakdown::sum(runs));
+        total?.bottleneck(metric)
+    }
+}
+
+/// A number for each [`DelaySource`], indexed by its discriminant.
+type BySource = [f64; DelaySource::ALL.len()];
+
+/// The delays of one or more runs, by source.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub struct LatencyBreakdown {
+    /// The sum of each source's share of each request, so that all requests have equal weight.
+    request_shares: BySource,
+    /// The clients' time, including idle time. This is what limits throughput.
+    client_time_us: BySource,
+}
+
+impl LatencyBreakdown {
+    /// Runs a scenario once and analyzes its requests.
+    pub fn measure(scenario: &Scenario, seed: u64) -> LatencyBreakdown {
+        let scenario = Arc::new(with_heartbeat_phase(scenario, seed));
+        let mut graph = CausalGraph::default();
+        let world = run_to_end(&scenario, seed, |world| graph.add_last_event(world));
+        let mut breakdown = LatencyBreakdown::default();
+        for record in world.history().records() {
+            if let Some(response) = record.returned() {
+                breakdown.add_request(graph.critical_path(response.event, record.invoked.time.0));
+            }
+        }
+        // Concurrent requests of one client overlap, so scale their sum down to its busy time.
+        let (busy_us, idle_us) = busy_and_idle_us(&world, scenario.until.0);
+        let waited_us: f64 = breakdown.client_time_us.iter().sum();
+        for us in &mut breakdown.client_time_us {
+            *us = *us * busy_us as f64 / waited_us.max(1.0);
+        }
+        breakdown.client_time_us[DelaySource::Idle as usize] = idle_us as f64;
+        breakdown
+    }
+
+    /// Flattens the breakdown to the values of a trial.
+    pub(super) fn to_values(self) -> Vec<f64> {
+        [self.request_shares, self.client_time_us].concat()
+    }
+
+    /// Adds up the flattened breakdowns of several runs.
+    fn sum<'a>(runs: impl Iterator<Item = &'a [f64]>) -> LatencyBreakdown {
+        let mut total = LatencyBreakdown::default();
+        for values in runs {
+            let sums = total
+                .request_shares
+                .iter_mut()
+                .chain(&mut total.client_time_us);
+            sums.zip(values).for_each(|(sum, value)| *sum += value);
+        }
+        total
+    }
+
+    fn add_request(&mut self, delays_us: BySource) {
+        let latency_us: f64 = delays_us.iter().sum();
+        for (source, us) in delays_us
+            .into_iter()
+            .enumerate()
+            .filter(|(_, us)| *us > 0.0)
+        {
+            self.request_shares[source] += us / latency_us;
+            self.client_time_us[source] += us;
+        }
+    }
+
+    fn bottleneck(&self, metric: Metric) -> Option<Bottleneck> {
+        let mut delays = match metric {
+            Metric::Latency => self.request_shares,
+            Metric::Throughput => self.client_time_us,
             _ => return None,
         };
-        let all: f64 = parts.iter().sum();
-        // All disks write at the same time: while one of them is as slow as the others, it is of no
-        // use that another one is quicker.
-        let [leader, others] = [Part::LeaderDisk, Part::Disks].map(|part| part as usize);
-        let disks = parts[leader] + parts[others];
-        let is_alone = parts[leader] > ALONE * disks;
-        parts[leader] = if is_alone { disks } else { 0.0 };
-        parts[others] = disks - parts[leader];
-        let parts = PARTS.into_iter().zip(parts);
-        let (most, took) = parts.max_by(|a, b| a.1.total_cmp(&b.1))?;
-        let is_answered = answers.iter().any(|share| *share > 0.0);
-        is_answered.then_some(Limit {
-            part: most.1,
-            share: took / all,
+        let total: f64 = delays.iter().sum();
+        // Disks write in parallel. Unless the leader's dominates, all of them have to get faster.
+        let [leader, all] = [DelaySource::LeaderDisk, DelaySource::Disks].map(|it| it as usize);
+        let disks = delays[leader] + delays[all];
+        let leader_dominates = delays[leader] > LEADER_DISK_SHARE * disks;
+        delays[leader] = if leader_dominates { disks } else { 0.0 };
+        delays[all] = disks - delays[leader];
+        let delays = DelaySource::ALL.into_iter().zip(delays);
+        let (source, delay) = delays.max_by(|a, b| a.1.total_cmp(&b.1))?;
+        let has_responses = self.request_shares.iter().any(|share| *share > 0.0);
+        has_responses.then_some(Bottleneck {
+            source,
+            share: delay / total,
         })
     }
 }
 
-impl Part {
-    /// Its name for programs.
-    pub fn name(self) -> &'static str {
-        PARTS[self as usize].0
+/// Returns the total time in which clients had a request outstanding, and in which they had none.
+fn busy_and_idle_us(world: &World, end_us: u64) -> (u64, u64) {
+    let (mut busy_until_us, mut busy_us) = (BTreeMap::new(), 0);
+    for record in world.history().records() {
+        let until_us = record.ended().map_or(end_us, |ended| ended.time.0);
+        let previous_us = busy_until_us.entry(record.client).or_insert(0);
+        busy_us += until_us.saturating_sub(record.invoked.time.0.max(*previous_us));
+        *previous_us = until_us.max(*previous_us);
     }
+    let total_us = end_us * busy_until_us.len() as u64;
+    (busy_us, total_us.saturating_sub(busy_us))
 }
 
-/// A stretch of time, up to an event, that went into something.
-type Stretch = (Part, u64);
-
-/// An event, and what it followed from.
-struct Step {
-    time: u64,
+/// An event in the [`CausalGraph`].
+struct CausalNode {
+    time_us: u64,
+    /// The number of the event that this one waited for.
     cause: Option<u64>,
-    /// Up to when what was waited for, since the cause.
-    waited: [Stretch; 3],
+    /// The time since the cause, as consecutive waits, each with the time at which it ended.
+    waits: [(DelaySource, u64); 3],
 }
 
-/// Everything that happened, as far as somebody waited for it.
+/// The events of a run, each linked to its cause.
 #[derive(Default)]
-struct Steps {
-    all: Vec<Step>,
-    /// When messages have left, and when they are to arrive.
-    under_way: BTreeMap<MessageId, (u64, u64)>,
-    /// Up to where each server knew its log to be committed, and since which event.
-    committed: Vec<Vec<(Index, u64)>>,
+struct CausalGraph {
+    /// Indexed by event number.
+    nodes: Vec<CausalNode>,
+    /// For each message in flight, the times at which it is fully transmitted and due to arrive.
+    in_flight: BTreeMap<MessageId, (u64, u64)>,
+    /// For each host, its successive commit indexes and the events that set them.
+    commits: Vec<Vec<(Index, u64)>>,
 }
 
-impl Steps {
-    fn add(&mut self, world: &World) {
+impl CausalGraph {
+    fn add_last_event(&mut self, world: &World) {
+        use DelaySource::{Bandwidth, Clients, Disks, LeaderDisk, Network, Stalls, StateMachine};
+
         let Some(event) = world.last_event() else {
             return;
         };
-        if event.number != self.all.len() as u64 || self.all.len() >= MOST_EVENTS {
+        if event.number != self.nodes.len() as u64 || self.nodes.len() >= MAX_EVENTS {
             return;
         }
-        let now = event.time.0;
-        let mut cause = event.cause;
-        let waited = match event.kind {
+        let (now, mut cause) = (event.time.0, event.cause);
+        let waits = match event.kind {
             EventKind::Delivered { message, .. } => {
-                let (left, due) = self.under_way.remove(&message).unwrap_or((now, now));
+                let (transmitted, due) = self.in_flight.remove(&message).unwrap_or((now, now));
                 match (message.from, message.to) {
-                    (Address::Server(_), Address::Server(_)) => [
-                        (Part::Bandwidth, left),
-                        (Part::Network, due),
-                        (Part::Turn, now),
-                    ],
-                    _ => [(Part::Clients, due), (Part::Turn, now), (Part::Turn, now)],
+                    (Address::Server(_), Address::Server(_)) => {
+                        [(Bandwidth, transmitted), (Network, due), (Stalls, now)]
+                    }
+                    _ => [(Clients, due), (Stalls, now), (Stalls, now)],
                 }
             }
             EventKind::Written { server, .. } => {
-                let leads = world.host(server).is_some_and(Host::leads);
-                let disk = if leads { Part::LeaderDisk } else { Part::Disks };
-                [(disk, now); 3]
+                let is_leader = world.host(server).is_some_and(Host::leads);
+                [(if is_leader { LeaderDisk } else { Disks }, now); 3]
             }
             EventKind::Applied { server } => {
-                cause = self.committed_in(world, server);
-                [(Part::StateMachine, now); 3]
+                cause = self.commit_of_last_applied(world, server);
+                [(StateMachine, now); 3]
             }
-            _ => [(Part::Timer, now); 3],
+            _ => [(DelaySource::Timer, now); 3],
         };
         if let EventKind::Lost { message, .. } = event.kind {
-            self.under_way.remove(&message);
+            self.in_flight.remove(&message);
         }
-        for id in &event.sent {
+        self.nodes.push(CausalNode {
+            time_us: now,
+            cause,
+            waits,
+        });
+        self.track_messages(world, &event.sent, now);
+        self.track_commits(world, event.number);
+    }
+
+    fn track_messages(&mut self, world: &World, sent: &[MessageId], now: u64) {
+        for id in sent {
             let Some(flight) = world.flight(*id) else {
                 continue;
             };
@@ -181,110 +275,58 @@ impl Steps {
                 (Address::Server(from), Address::Server(to)) => world.link(from, to),
                 _ => None,
             };
-            let left = link.map_or(now, |link| link.free_at().0.max(now));
+            let transmitted = link.map_or(now, |link| link.free_at().0.max(now));
             let due = flight.arrives_at.0;
-            self.under_way.insert(*id, (left.min(due), due));
+            self.in_flight.insert(*id, (transmitted.min(due), due));
         }
-        self.all.push(Step {
-            time: now,
-            cause,
-            waited,
-        });
-        self.note_commits(world, event.number);
     }
 
-    fn note_commits(&mut self, world: &World, event: u64) {
-        self.committed.resize(world.hosts().len(), Vec::new());
-        for (host, known) in world.hosts().iter().zip(&mut self.committed) {
-            let now = host.committed();
-            let last = known.last().map_or(Index(0), |it| it.0);
-            if now < last {
-                known.clear();
+    fn track_commits(&mut self, world: &World, event: u64) {
+        self.commits.resize(world.hosts().len(), Vec::new());
+        for (host, commits) in world.hosts().iter().zip(&mut self.commits) {
+            let current = host.committed();
+            let previous = commits.last().map_or(Index(0), |(index, _)| *index);
+            // The commit index is volatile, and drops when a server restarts.
+            if current < previous {
+                commits.clear();
             }
-            if now != last {
-                known.push((now, event));
+            if current != previous {
+                commits.push((current, event));
             }
         }
     }
 
-    /// In which event a server learned that what it has just applied is committed.
-    fn committed_in(&self, world: &World, server: ServerId) -> Option<u64> {
+    /// Returns the event in which a server learned that its last applied entry is committed.
+    fn commit_of_last_applied(&self, world: &World, server: ServerId) -> Option<u64> {
         let applied = world.host(server)?.server().last_applied();
-        let known = self
-            .committed
-            .get(world.hosts().iter().position(|it| it.id() == server)?)?;
-        let place = known.partition_point(|(index, _)| *index < applied);
-        known.get(place).map(|(_, event)| *event)
+        let host_index = world.hosts().iter().position(|it| it.id() == server)?;
+        let commits = self.commits.get(host_index)?;
+        let first = commits.partition_point(|(index, _)| *index < applied);
+        commits.get(first).map(|(_, event)| *event)
     }
 
-    /// Follows an event back to a moment, and adds what was waited for on the way.
-    fn follow(&self, event: u64, since: u64) -> Parts {
-        let mut spent = Parts::default();
-        let mut step = self.all.get(event as usize);
-        while let Some(Step {
-            time,
-            cause,
-            waited,
-        }) = step.filter(|step| step.time > since)
-        {
-            let before = cause.and_then(|cause| self.all.get(cause as usize));
-            let mut from = before.map_or(since, |before| before.time.max(since));
-            let timer = [(Part::Timer, *time)];
-            let waited = if before.is_some() {
-                &waited[..]
+    /// Follows the causes of `event` back to `start_us`, and sums the waits in microseconds.
+    fn critical_path(&self, event: u64, start_us: u64) -> BySource {
+        let mut delays_us = BySource::default();
+        let mut next = self.nodes.get(event as usize);
+        while let Some(node) = next.filter(|node| node.time_us > start_us) {
+            let cause = node.cause.and_then(|cause| self.nodes.get(cause as usize));
+            let mut from_us = cause.map_or(start_us, |cause| cause.time_us.max(start_us));
+            // An event without a cause was triggered by a timer.
+            let timer = [(DelaySource::Timer, node.time_us)];
+            let waits = if cause.is_some() {
+                &node.waits[..]
             } else {
                 &timer
             };
-            for (part, until) in waited {
-                spent[*part as usize] += until.saturating_sub(from) as f64;
-                from = from.max(*until);
+            for &(source, until_us) in waits {
+                delays_us[source as usize] += until_us.saturating_sub(from_us) as f64;
+                from_us = from_us.max(until_us);
             }
-            step = before;
+            next = cause;
         }
-        spent
+        delays_us
     }
-}
-
-/// Where the time went in one run.
-pub fn of_run(scenario: &Arc<Scenario>, seed: u64) -> Spent {
-    let scenario = Arc::new(at_any_moment(scenario, seed));
-    let mut steps = Steps::default();
-    let world = watch(&scenario, seed, |world| steps.add(world));
-    let (mut answers, mut time) = (Parts::default(), Parts::default());
-    // Until when each client asked something, and for how long.
-    let mut asked = BTreeMap::new();
-    for record in world.history().records() {
-        let (since, ended) = (record.invoked.time.0, record.ended());
-        if let Some(ended) = record.returned() {
-            let parts = steps.follow(ended.event, since);
-            let whole: f64 = parts.iter().sum();
-            for (place, part) in parts
-                .into_iter()
-                .enumerate()
-                .filter(|(_, part)| *part > 0.0)
-            {
-                answers[place] += part / whole;
-                time[place] += part;
-            }
-        }
-        let until = ended.map_or(scenario.until.0, |ended| ended.time.0);
-        let (asks_until, asks) = asked.entry(record.client).or_insert((0, 0));
-        *asks += until.saturating_sub(since.max(*asks_until));
-        *asks_until = until.max(*asks_until);
-    }
-    // Several questions at a time take no longer than one.
-    let (waited, asks): (f64, u64) = (time.iter().sum(), asked.values().map(|it| it.1).sum());
-    time = time.map(|part| part * asks as f64 / waited.max(1.0));
-    let whole = scenario.until.0 * asked.len() as u64;
-    time[Part::Pauses as usize] = whole.saturating_sub(asks) as f64;
-    let mut spent = Spent::default();
-    let both = answers.into_iter().chain(time);
-    spent
-        .0
-        .iter_mut()
-        .zip(both)
-        .for_each(|(part, it)| *part = it);
-    spent
 }
 
 #[cfg(test)]
@@ -292,69 +334,79 @@ mod tests {
     use super::*;
     use crate::experiment::statistics::Sample;
 
-    /// Server 1 leads.
+    /// A cluster in which server 1 is the leader.
     const CLUSTER: &str = "servers 3\nuntil 3s\nserver 2 campaign off\nserver 3 campaign off\n";
     const NEAR: &str = "latency 1ms\ndisk 1ms\n";
 
-    /// What is said to hold a cluster back does: without it, there is more, or it is quicker.
-    /// Something else changes nothing.
-    fn holds_back(measure: Measure, text: &str, part: Part, with: [(&str, &str); 2]) {
-        let measured = |text: &str| {
-            let scenario = Arc::new(Scenario::parse(&[CLUSTER, text].concat()).unwrap());
-            let values = (0..20).map(|seed| measure.of_run(&scenario, seed));
-            let spent = Spent::sum((0..RUNS).map(|seed| of_run(&scenario, seed)));
-            let value = Sample::of_runs(values).value(measure.middle());
-            let better = if measure.is_better_small() {
+    /// Asserts that `source` is reported as the bottleneck, and that it really is one: the first
+    /// of two text replacements removes it and improves the metric, and the second has no effect.
+    fn assert_bottleneck(
+        metric: Metric,
+        text: &str,
+        source: DelaySource,
+        edits: [(&str, &str); 2],
+    ) {
+        let measure = |text: &str| {
+            let scenario = Scenario::parse(&[CLUSTER, text].concat()).unwrap();
+            let values = (0..20).map(|seed| metric.measure(&scenario, seed));
+            let value = Sample::from_runs(values).get(metric.statistic());
+            let cost = if metric.lower_is_better() {
                 value
             } else {
                 1.0 / value
             };
-            (better, spent.limit(measure).unwrap())
+            let runs = (0..MAX_RUNS).map(|seed| LatencyBreakdown::measure(&scenario, seed));
+            let runs: Vec<Vec<f64>> = runs.map(LatencyBreakdown::to_values).collect();
+            let total = LatencyBreakdown::sum(runs.iter().map(Vec::as_slice));
+            (cost, total.bottleneck(metric).unwrap())
         };
-        let (before, limit) = measured(text);
-        assert_eq!(limit.part, part, "{text}{limit:?}");
-        let [relieved, other] = with.map(|(found, instead)| {
-            assert!(text.contains(found), "{found}");
-            measured(&text.replace(found, instead)).0 / before
+        let (baseline, bottleneck) = measure(text);
+        assert_eq!(bottleneck.source, source, "{text}{bottleneck:?}");
+        let [relieved, unrelated] = edits.map(|(from, to)| {
+            assert!(text.contains(from), "{from}");
+            measure(&text.replace(from, to)).0 / baseline
         });
-        // What is gone is about what it was said to take.
+        // The improvement is close to the reported share.
         assert!(
-            relieved < 1.0 - 0.7 * limit.share,
-            "{text}{limit:?}: {relieved}"
+            relieved < 1.0 - 0.7 * bottleneck.share,
+            "{text}{bottleneck:?}: {relieved}"
         );
-        assert!((0.94..1.06).contains(&other), "{text}{limit:?}: {other}");
+        assert!(
+            (0.94..1.06).contains(&unrelated),
+            "{text}{bottleneck:?}: {unrelated}"
+        );
     }
 
     #[test]
-    fn what_holds_answers_back_is_what_they_waited_for() {
-        let asks = "client pause 5ms\n";
+    fn removing_the_latency_bottleneck_lowers_latency() {
+        let client = "client pause 5ms\n";
         let disk = ("disk 1ms\n", "disk 100us\n");
         let links = "link 1 <-> 2 latency 20ms\nlink 1 <-> 3 latency 20ms\n";
         let cases = [
             (
                 ["latency 20ms\ndisk 1ms\n", &links.replace("20ms", "1ms")].concat(),
-                Part::Clients,
+                DelaySource::Clients,
                 [("latency 20ms", "latency 1ms"), disk],
             ),
             (
                 [NEAR, links].concat(),
-                Part::Network,
+                DelaySource::Network,
                 [("latency 20ms", "latency 1ms"), disk],
             ),
             (
-                // It does not help if only the leader's is quicker.
+                // Speeding up only the leader's disk does not help.
                 "latency 1ms\ndisk 20ms\nat 0s disk 1 takes 20ms\n".to_owned(),
-                Part::Disks,
+                DelaySource::Disks,
                 [("20ms", "1ms"), ("takes 20ms", "takes 1ms")],
             ),
             (
-                // The second follower is far, so that the leader's own copy counts.
+                // One follower is far away, so the quorum includes the leader.
                 [
                     NEAR,
                     "link 1 <-> 3 latency 100ms\nat 0s disk 1 takes 30ms\n",
                 ]
                 .concat(),
-                Part::LeaderDisk,
+                DelaySource::LeaderDisk,
                 [
                     ("takes 30ms", "takes 1ms"),
                     ("latency 100ms", "latency 30ms"),
@@ -366,35 +418,41 @@ mod tests {
                     "at 0s set 1 -> 2 bandwidth 5000\nat 0s set 1 -> 3 bandwidth 5000\n",
                 ]
                 .concat(),
-                Part::Bandwidth,
+                DelaySource::Bandwidth,
                 [("bandwidth 5000", "bandwidth 1000000"), disk],
             ),
             (
                 [NEAR, "option apply 40ms\n"].concat(),
-                Part::StateMachine,
+                DelaySource::StateMachine,
                 [("apply 40ms", "apply 1ms"), disk],
             ),
         ];
-        for (text, part, with) in cases {
-            holds_back(Measure::Latency, &[&text, asks].concat(), part, with);
+        for (text, source, edits) in cases {
+            assert_bottleneck(Metric::Latency, &[&text, client].concat(), source, edits);
         }
     }
 
     #[test]
-    fn whoever_pauses_gets_few_answers() {
+    fn removing_the_throughput_bottleneck_raises_throughput() {
         let disk = ("disk 1ms\n", "disk 100us\n");
-        let pauses = [NEAR, "client pause 200ms\n"].concat();
-        let less = ("pause 200ms", "pause 20ms");
-        holds_back(Measure::Throughput, &pauses, Part::Pauses, [less, disk]);
+        let idle = [NEAR, "client pause 200ms\n"].concat();
+        let edits = [("pause 200ms", "pause 20ms"), disk];
+        assert_bottleneck(Metric::Throughput, &idle, DelaySource::Idle, edits);
         let busy = "latency 1ms\ndisk 1ms\noption apply 50ms\nclient pause 1ms\n";
-        let quick = ("apply 50ms", "apply 1ms");
-        holds_back(Measure::Throughput, busy, Part::StateMachine, [quick, disk]);
+        let edits = [("apply 50ms", "apply 1ms"), disk];
+        assert_bottleneck(Metric::Throughput, busy, DelaySource::StateMachine, edits);
     }
 
     #[test]
-    fn where_nobody_is_answered_nothing_is_said() {
-        let scenario = Arc::new(Scenario::parse("servers 3\nuntil 1s\n").unwrap());
-        assert_eq!(of_run(&scenario, 1).limit(Measure::Latency), None);
-        assert_eq!(Spent::default().limit(Measure::Elections), None);
+    fn there_is_no_bottleneck_without_responses() {
+        let scenario = Scenario::parse("servers 3\nuntil 1s\n").unwrap();
+        assert_eq!(
+            LatencyBreakdown::measure(&scenario, 1).bottleneck(Metric::Latency),
+            None
+        );
+        assert_eq!(
+            LatencyBreakdown::default().bottleneck(Metric::Elections),
+            None
+        );
     }
 }

@@ -1,272 +1,153 @@
-//! An experiment: a scenario runs again and again, with seeds of its own, and something is
-//! measured in each run. Settings that are compared, and dials that are swept, are lines of
-//! the scenario.
+//! The metrics that can be measured in any scenario.
 
 use std::sync::Arc;
 
-use raftworks_sim::scenario::{Expected, ParseError};
-use raftworks_sim::{Effect, Note, Record, Scenario};
+use raftworks_sim::{Effect, Note, Record, Scenario, World};
+use serde::{Deserialize, Serialize};
 
-use crate::experiment::outage::{at_any_moment, outages, watch};
+use super::outage::{outages, run_to_end, with_heartbeat_phase};
+use super::statistics::Statistic;
 
-/// What is measured.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Measure {
-    /// How long nobody leads who can commit, each time that this happens, in milliseconds.
-    WithoutLeader,
-    /// How long each request of a client takes, in milliseconds. One that is never answered
+/// A quantity that is measured in a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Metric {
+    /// The length of each period without a leader that can commit, in milliseconds.
+    Failover,
+    /// The latency of each client request, in milliseconds. A request that gets no response
     /// counts with the time that its client waited.
     Latency,
-    /// How many requests are answered in a second.
+    /// Completed requests per second.
     Throughput,
-    /// How many elections there are in a run.
+    /// Elections per run.
     Elections,
-    /// How many messages servers send in a second.
+    /// Messages sent per second.
     Messages,
 }
 
-/// All of them, with the names by which they are asked for.
-pub const MEASURES: [(&str, Measure); 5] = [
-    ("failover", Measure::WithoutLeader),
-    ("latency", Measure::Latency),
-    ("throughput", Measure::Throughput),
-    ("elections", Measure::Elections),
-    ("messages", Measure::Messages),
-];
+impl Metric {
+    /// All metrics.
+    pub const ALL: [Metric; 5] = [
+        Metric::Failover,
+        Metric::Latency,
+        Metric::Throughput,
+        Metric::Elections,
+        Metric::Messages,
+    ];
 
-impl Measure {
-    /// Whether it is a time, and a run may have any number of them. Of all others there is one
-    /// in each run.
-    pub fn is_time(self) -> bool {
-        matches!(self, Measure::WithoutLeader | Measure::Latency)
-    }
-
-    /// What settings are compared by: the median of times, and the mean of everything else.
-    pub fn middle(self) -> Option<f64> {
-        self.is_time().then_some(0.5)
-    }
-
-    /// Whether it is better when it is less.
-    pub fn is_better_small(self) -> bool {
-        self != Measure::Throughput
-    }
-
-    /// What one run gives.
-    pub fn of_run(self, scenario: &Arc<Scenario>, seed: u64) -> Vec<f64> {
-        if self == Measure::WithoutLeader {
-            let all = outages(scenario, seed).into_iter();
-            return all.map(|us| us.map_or(f64::INFINITY, ms)).collect();
-        }
-        let (mut answers, mut elections, mut messages) = (0_u64, 0_u64, 0_u64);
-        let scenario = Arc::new(at_any_moment(scenario, seed));
-        let world = watch(&scenario, seed, |world| {
-            let Some(event) = world.last_event() else {
-                return;
-            };
-            let is_answer = |it: &&Effect| matches!(it, Effect::Completed { .. });
-            let begins = |(_, it): &&(_, Note)| matches!(it, Note::ElectionStarted { .. });
-            answers += event.effects.iter().filter(is_answer).count() as u64;
-            elections += event.notes.iter().filter(begins).count() as u64;
-            messages += event.sent.len() as u64;
-        });
-        let until = scenario.until;
-        let waited = |it: &Record| {
-            let ended = it.ended().map_or(until, |ended| ended.time);
-            ms(ended.0.saturating_sub(it.invoked.time.0))
-        };
-        let a_second = |count: u64| count as f64 / (until.0 as f64 / 1e6);
+    /// Returns its name in URLs and on the command line.
+    pub fn name(self) -> &'static str {
         match self {
-            Measure::Latency => world.history().records().map(waited).collect(),
-            Measure::Throughput => vec![a_second(answers)],
-            Measure::Messages => vec![a_second(messages)],
-            Measure::Elections | Measure::WithoutLeader => vec![elections as f64],
+            Metric::Failover => "failover",
+            Metric::Latency => "latency",
+            Metric::Throughput => "throughput",
+            Metric::Elections => "elections",
+            Metric::Messages => "messages",
         }
     }
-}
 
-fn ms(us: u64) -> f64 {
-    us as f64 / 1_000.0
-}
-
-/// A scenario with other settings. What it says once is replaced, and anything else is added.
-pub fn with_settings(text: &str, settings: &str) -> Result<Scenario, ParseError> {
-    let mut lines: Vec<&str> = text.lines().collect();
-    loop {
-        let whole = [&lines.join("\n"), "\n", settings].concat();
-        let errors = Scenario::check(&whole).into_iter();
-        let twice = errors.filter_map(|error| match error.expected {
-            Expected::Once(word) => Some(word),
-            _ => None,
-        });
-        let says = |word: &str| {
-            let mut places = lines.iter();
-            places.position(|line| line.split_whitespace().next() == Some(word))
-        };
-        let replaced = twice.into_iter().find_map(says);
-        match replaced.and_then(|place| lines.get_mut(place)) {
-            // An empty line keeps the places of all others.
-            Some(line) => *line = "",
-            None => return Scenario::parse(&whole),
-        }
-    }
-}
-
-/// A setting with several values: a line of a scenario in which one word is a list, such as
-/// `latency 1ms,5ms,20ms`.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Dial {
-    before: String,
-    after: String,
-    /// Its values, as they stand there.
-    pub values: Vec<String>,
-}
-
-impl Dial {
-    /// Reads one; none if there is no list, or more than one, or a value is missing in it.
-    pub fn parse(text: &str) -> Option<Dial> {
-        let mut lists = text.split_whitespace().filter(|word| word.contains(','));
-        let list = lists.next().filter(|_| lists.next().is_none())?;
-        let (before, after) = text.split_once(list)?;
-        let values: Vec<String> = list.split(',').map(str::to_owned).collect();
-        values.iter().all(|value| !value.is_empty()).then(|| Dial {
-            before: before.trim().to_owned(),
-            after: after.trim().to_owned(),
-            values,
-        })
+    /// Returns whether it is a duration. A run yields any number of durations, but exactly one
+    /// value of the other metrics.
+    pub fn is_duration(self) -> bool {
+        matches!(self, Metric::Failover | Metric::Latency)
     }
 
-    /// What it is called: what stands around the values.
-    pub fn name(&self) -> String {
-        let between = if self.after.is_empty() {
-            ""
+    /// Returns whether it measures client requests.
+    pub fn needs_requests(self) -> bool {
+        matches!(self, Metric::Latency | Metric::Throughput)
+    }
+
+    /// Returns the statistic by which settings are compared.
+    pub fn statistic(self) -> Statistic {
+        if self.is_duration() {
+            Statistic::MEDIAN
         } else {
-            " \u{2026} "
+            Statistic::Mean
+        }
+    }
+
+    /// Returns whether lower values are better.
+    pub fn lower_is_better(self) -> bool {
+        self != Metric::Throughput
+    }
+
+    /// Runs a scenario once and returns the metric's values.
+    pub fn measure(self, scenario: &Scenario, seed: u64) -> Vec<f64> {
+        let scenario = Arc::new(with_heartbeat_phase(scenario, seed));
+        let until = scenario.until;
+        let count = |count_in: fn(&World) -> Option<usize>| {
+            let mut total = 0;
+            run_to_end(&scenario, seed, |world| {
+                total += count_in(world).unwrap_or(0);
+            });
+            total as f64
         };
-        [&self.before, between, &self.after].concat()
-    }
-
-    /// The line with one of its values.
-    pub fn at(&self, value: &str) -> String {
-        let line = format!("{} {value} {}", self.before, self.after);
-        line.trim().to_owned()
-    }
-}
-
-/// One of the settings that are measured.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Setting {
-    /// The lines that make it, with semicolons between them.
-    pub name: String,
-    /// What each dial is called, and its value.
-    pub values: Vec<(String, String)>,
-    /// The scenario with these lines.
-    pub scenario: Arc<Scenario>,
-}
-
-/// Settings that cannot be, and what is wrong with them.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Wrong {
-    /// The lines.
-    pub settings: String,
-    /// What was expected there.
-    pub error: Box<ParseError>,
-}
-
-impl Setting {
-    /// A scenario with these lines in place of its own, a semicolon between them.
-    pub fn of(text: &str, lines: &str) -> Result<Setting, Wrong> {
-        let wrong = |error| Wrong {
-            settings: lines.to_owned(),
-            error: Box::new(error),
-        };
-        let scenario = with_settings(text, &lines.replace(';', "\n")).map_err(wrong)?;
-        Ok(Setting {
-            name: lines.to_owned(),
-            values: Vec::new(),
-            scenario: Arc::new(scenario),
-        })
+        let seconds = until.0 as f64 / 1e6;
+        match self {
+            Metric::Failover => {
+                let outages = outages(&scenario, seed).into_iter();
+                outages.map(|us| us.map_or(f64::INFINITY, to_ms)).collect()
+            }
+            Metric::Latency => {
+                let latency_ms = |record: &Record| {
+                    let end = record.ended().map_or(until, |ended| ended.time);
+                    to_ms(end.0.saturating_sub(record.invoked.time.0))
+                };
+                let world = run_to_end(&scenario, seed, |_| {});
+                world.history().records().map(latency_ms).collect()
+            }
+            Metric::Throughput => vec![count(requests_completed) / seconds],
+            Metric::Elections => vec![count(elections_started)],
+            Metric::Messages => vec![count(messages_sent) / seconds],
+        }
     }
 }
 
-/// A scenario with each value of each dial, and every one of the others.
-pub fn sweep(text: &str, dials: &[Dial]) -> Result<Vec<Setting>, Wrong> {
-    let mut all: Vec<Vec<(&Dial, &String)>> = vec![Vec::new()];
-    // The first dial is the quickest.
-    for dial in dials.iter().rev() {
-        let longer = all.iter().flat_map(|values| {
-            let with = move |value| std::iter::once((dial, value)).chain(values.iter().copied());
-            dial.values.iter().map(move |value| with(value).collect())
-        });
-        all = longer.collect();
-    }
-    let setting = |values: Vec<(&Dial, &String)>| {
-        let lines: Vec<String> = values.iter().map(|(dial, value)| dial.at(value)).collect();
-        let named = values
-            .iter()
-            .map(|(dial, value)| (dial.name(), (*value).clone()));
-        Ok(Setting {
-            values: named.collect(),
-            ..Setting::of(text, &lines.join("; "))?
-        })
-    };
-    all.into_iter().map(setting).collect()
+fn requests_completed(world: &World) -> Option<usize> {
+    let effects = world.last_event()?.effects.iter();
+    Some(
+        effects
+            .filter(|it| matches!(it, Effect::Completed { .. }))
+            .count(),
+    )
+}
+
+fn elections_started(world: &World) -> Option<usize> {
+    let notes = world.last_event()?.notes.iter();
+    Some(
+        notes
+            .filter(|(_, it)| matches!(it, Note::ElectionStarted { .. }))
+            .count(),
+    )
+}
+
+fn messages_sent(world: &World) -> Option<usize> {
+    Some(world.last_event()?.sent.len())
+}
+
+fn to_ms(us: u64) -> f64 {
+    us as f64 / 1_000.0
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::experiment::statistics::Sample;
+    use crate::experiment::variant::ScenarioVariant;
 
     #[test]
-    fn settings_replace_what_is_said_once() {
-        let text = "servers 3\nlatency 1ms\nwhen leader crash leader\nthen after 1s restart down\n";
-        let scenario = with_settings(text, "latency 5ms\noption pre-vote on").unwrap();
-        let same = text.replace("1ms", "5ms") + "option pre-vote on\n";
-        assert_eq!(scenario, Scenario::parse(&same).unwrap());
-        assert!(with_settings(text, "latency 5ms\nlatency 6ms").is_err());
-        assert!(with_settings(text, "latncy 5ms").is_err());
-    }
-
-    #[test]
-    fn a_dial_is_a_line_with_a_list() {
-        let dial = Dial::parse("client every 20ms,10ms outstanding 50").unwrap();
-        assert_eq!(dial.name(), "client every \u{2026} outstanding 50");
-        assert_eq!(dial.at(&dial.values[1]), "client every 10ms outstanding 50");
-        let dial = Dial::parse("latency 1ms,5ms").unwrap();
-        assert_eq!(
-            (dial.name(), dial.at("5ms")),
-            ("latency".to_owned(), "latency 5ms".to_owned())
-        );
-        for wrong in ["latency 5ms", "", "a,b c,d", "latency 1ms,", "latency ,"] {
-            assert_eq!(Dial::parse(wrong), None, "{wrong}");
-        }
-    }
-
-    #[test]
-    fn a_sweep_has_each_pair_of_values() {
-        let dials = ["latency 1ms,5ms", "disk 2ms,3ms,4ms"].map(|it| Dial::parse(it).unwrap());
-        let all = sweep("servers 3\n", &dials).unwrap();
-        assert_eq!(all.len(), 6);
-        assert_eq!(all[1].name, "latency 5ms; disk 2ms");
-        assert_eq!(all[2].values[1], ("disk".to_owned(), "3ms".to_owned()));
-        let wrong = sweep("servers 3\n", &[Dial::parse("servers 5,x").unwrap()]).unwrap_err();
-        assert_eq!(wrong.settings, "servers x");
-    }
-
-    #[test]
-    fn a_slower_network_is_measured_as_one() {
+    fn metrics_reflect_a_slower_network() {
         let text = "servers 3\nuntil 5s\nclient pause 10ms\nwhen leader after 1s crash leader\n";
-        let mean = |measure: Measure, settings| {
-            let scenario = Arc::new(with_settings(text, settings).unwrap());
-            let runs = (0..20).map(|seed| measure.of_run(&scenario, seed));
-            Sample::of_runs(runs).value(measure.middle())
+        let typical = |metric: Metric, settings| {
+            let scenario = ScenarioVariant::new(text, settings).unwrap().scenario;
+            let runs = (0..20).map(|seed| metric.measure(&scenario, seed));
+            Sample::from_runs(runs).get(metric.statistic())
         };
         let (near, far) = ("latency 1ms", "latency 20ms");
-        assert!(mean(Measure::Latency, near) + 30.0 < mean(Measure::Latency, far));
-        assert!(mean(Measure::Throughput, near) > 2.0 * mean(Measure::Throughput, far));
-        assert!(mean(Measure::Messages, near) > mean(Measure::Messages, far));
-        // The first leader, and the one after the crash.
-        assert!((2.0..4.0).contains(&mean(Measure::Elections, near)));
-        assert!((100.0..400.0).contains(&mean(Measure::WithoutLeader, near)));
+        assert!(typical(Metric::Latency, near) + 30.0 < typical(Metric::Latency, far));
+        assert!(typical(Metric::Throughput, near) > 2.0 * typical(Metric::Throughput, far));
+        assert!(typical(Metric::Messages, near) > typical(Metric::Messages, far));
+        // One election at the start, and one after the crash.
+        assert!((2.0..4.0).contains(&typical(Metric::Elections, near)));
+        assert!((100.0..400.0).contains(&typical(Metric::Failover, near)));
     }
 }

@@ -1,130 +1,141 @@
-//! How long a cluster is without a leader: the same scenario, with many seeds.
+//! Measures the periods in which a cluster has no working leader.
 
 use std::sync::Arc;
 
 use raftworks_sim::outlook::{Outlook, Standing};
 use raftworks_sim::{Host, Scenario, ServerId, World};
+use serde::{Deserialize, Serialize};
 
-/// A run that takes more events than this is given up.
-const MOST_EVENTS: u64 = 10_000_000;
+/// The number of events after which a run is cut short.
+const MAX_EVENTS: u64 = 10_000_000;
 
-/// When somebody leads again.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Until {
-    /// As soon as the votes are there.
-    Elected,
-    /// When all servers that run have heard from the new leader.
-    AllFollow,
+/// The event at which an election counts as finished.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum ElectionEnd {
+    /// A candidate has won.
+    LeaderElected,
+    /// All running members have heard from the new leader.
+    AllFollowing,
 }
 
-/// What happened until somebody led.
+/// The cost of the first election in a run.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Outage {
-    /// How long it took, in virtual microseconds; none if the scenario ended before.
-    pub length_us: Option<u64>,
-    /// How many messages were sent.
-    pub messages: u64,
+pub(super) struct ElectionCost {
+    /// The time from the start of the run, or `None` if the scenario ended first.
+    pub(super) duration_us: Option<u64>,
+    pub(super) messages: u64,
 }
 
-/// Runs a scenario until the cluster has a leader for the first time.
-pub fn first_outage(scenario: &Arc<Scenario>, seed: u64, until: Until) -> Outage {
-    let mut world = World::new(Arc::clone(scenario), seed);
-    world.leave_packets_out();
-    let mut messages = 0;
-    while world.next_time().is_some_and(|time| time <= scenario.until)
-        && world.events() < MOST_EVENTS
-    {
+/// Runs a scenario until the cluster first has a leader.
+pub(super) fn first_election(
+    scenario: &Arc<Scenario>,
+    seed: u64,
+    end: ElectionEnd,
+) -> ElectionCost {
+    let mut world = new_world(scenario, seed);
+    let (mut duration_us, mut messages) = (None, 0);
+    while duration_us.is_none() && has_next_event(&world, scenario) {
         messages += world.step().map_or(0, |event| event.sent.len() as u64);
-        let leads = match until {
-            Until::Elected => leader(&world).is_some(),
-            Until::AllFollow => all_follow(&world),
+        let has_ended = match end {
+            ElectionEnd::LeaderElected => running_leader(&world).is_some(),
+            ElectionEnd::AllFollowing => all_follow_leader(&world),
         };
-        if leads {
-            let length_us = Some(world.now().0);
-            return Outage {
-                length_us,
-                messages,
-            };
-        }
+        duration_us = has_ended.then_some(world.now().0);
     }
-    Outage {
-        length_us: None,
+    ElectionCost {
+        duration_us,
         messages,
     }
 }
 
-/// Where one run's crash falls between two heartbeats, as a part of the time between them:
-/// every moment is as likely as every other.
-pub(crate) fn moment_of(run: u64) -> f64 {
-    const GOLDEN: f64 = 0.618_033_988_749_895;
-    (run as f64 * GOLDEN).fract()
+/// Returns the length of each outage after the first election, in microseconds, or `None` for one
+/// that lasts until the scenario ends.
+///
+/// An outage starts when no leader can commit, and ends when all running members follow one that
+/// can.
+pub(super) fn outages(scenario: &Arc<Scenario>, seed: u64) -> Vec<Option<u64>> {
+    let (mut outages, mut start_us, mut had_leader) = (Vec::new(), None, false);
+    run_to_end(scenario, seed, |world| {
+        let now_us = world.now().0;
+        match start_us {
+            Some(from_us) if can_commit(world) && all_follow_leader(world) => {
+                outages.push(Some(now_us - from_us));
+                start_us = None;
+            }
+            None if had_leader && !can_commit(world) => start_us = Some(now_us),
+            _ => had_leader |= can_commit(world),
+        }
+    });
+    outages.extend(start_us.map(|_| None));
+    outages
 }
 
-/// The same scenario, with what waits for a while waiting up to a heartbeat longer. Without
-/// that, what happens a second after an election always happens just after a heartbeat.
-pub(crate) fn at_any_moment(scenario: &Scenario, run: u64) -> Scenario {
+/// Returns the position of a run's fault within the heartbeat interval, from 0 to 1. Multiples of
+/// the golden ratio spread consecutive seeds evenly.
+pub(crate) fn heartbeat_phase(seed: u64) -> f64 {
+    const GOLDEN_RATIO: f64 = 0.618_033_988_749_895;
+    (seed as f64 * GOLDEN_RATIO).fract()
+}
+
+/// Lengthens each delayed step by the seed's [`heartbeat_phase`]. Otherwise a fault that comes one
+/// second after an election would always come just after a heartbeat, and bias the results.
+pub(super) fn with_heartbeat_phase(scenario: &Scenario, seed: u64) -> Scenario {
     let mut scenario = scenario.clone();
-    let longer_us = (moment_of(run) * scenario.cluster.heartbeat_us as f64) as u64;
+    let extra_us = (heartbeat_phase(seed) * scenario.cluster.heartbeat_us as f64) as u64;
     for step in scenario.steps.iter_mut().filter(|step| step.delay_us > 0) {
-        step.delay_us += longer_us;
+        step.delay_us += extra_us;
     }
     scenario
 }
 
-/// Every time that the cluster was without a leader after it had one, in virtual
-/// microseconds: from the moment when the leader is gone, or reaches no majority, until all
-/// members that run follow one that does. None for a time that lasts until the end.
-pub fn outages(scenario: &Arc<Scenario>, seed: u64) -> Vec<Option<u64>> {
-    let (mut outages, mut since, mut had_one) = (Vec::new(), None, false);
-    let scenario = Arc::new(at_any_moment(scenario, seed));
-    watch(&scenario, seed, |world| {
-        let now = world.now().0;
-        match since {
-            Some(from) if serves(world) && all_follow(world) => {
-                outages.push(Some(now - from));
-                since = None;
-            }
-            None if had_one && !serves(world) => since = Some(now),
-            _ => had_one |= serves(world),
-        }
-    });
-    outages.extend(since.map(|_| None));
-    outages
-}
-
-/// Runs a scenario to its end, and looks at the cluster after each event.
-pub(crate) fn watch(scenario: &Arc<Scenario>, seed: u64, mut look: impl FnMut(&World)) -> World {
-    let mut world = World::new(Arc::clone(scenario), seed);
-    world.leave_packets_out();
-    while world.next_time().is_some_and(|time| time <= scenario.until)
-        && world.events() < MOST_EVENTS
-    {
+/// Runs a scenario to its end, calling `observe` after each event.
+pub(crate) fn run_to_end(
+    scenario: &Arc<Scenario>,
+    seed: u64,
+    mut observe: impl FnMut(&World),
+) -> World {
+    let mut world = new_world(scenario, seed);
+    while has_next_event(&world, scenario) {
         world.step();
-        look(&world);
+        observe(&world);
     }
     world
 }
 
-/// Whether somebody leads who can commit what is written.
-pub(crate) fn serves(world: &World) -> bool {
+/// Returns whether there is a leader that can commit writes.
+pub(crate) fn can_commit(world: &World) -> bool {
     matches!(Outlook::new(world).standing(), Standing::Serves(_))
 }
 
-/// Who leads, and does something.
-fn leader(world: &World) -> Option<ServerId> {
-    let leader = world.host(world.leader()?)?;
-    (leader.is_up() && !leader.is_paused()).then(|| leader.id())
+fn new_world(scenario: &Arc<Scenario>, seed: u64) -> World {
+    let mut world = World::new(Arc::clone(scenario), seed);
+    world.leave_packets_out();
+    world
 }
 
-/// Whether all members that run have heard of the leader. Who was removed hears nothing.
-fn all_follow(world: &World) -> bool {
-    let Some(leader) = leader(world) else {
+fn has_next_event(world: &World, scenario: &Scenario) -> bool {
+    world.next_time().is_some_and(|time| time <= scenario.until) && world.events() < MAX_EVENTS
+}
+
+fn is_running(host: &Host) -> bool {
+    host.is_up() && !host.is_paused()
+}
+
+fn running_leader(world: &World) -> Option<ServerId> {
+    let leader = world.host(world.leader()?)?;
+    is_running(leader).then(|| leader.id())
+}
+
+/// Returns whether all running members know the leader. Removed servers never hear from it, and
+/// are ignored.
+fn all_follow_leader(world: &World) -> bool {
+    let Some(leader) = running_leader(world) else {
         return false;
     };
     let members = world.host(leader).map(|host| host.server().configuration());
     let is_member = |id| members.is_some_and(|members| members.contains(id));
-    let runs = |host: &&Host| host.is_up() && !host.is_paused() && is_member(host.id());
-    let mut running = world.hosts().iter().filter(runs);
+    let hosts = world.hosts().iter();
+    let mut running = hosts.filter(|host| is_running(host) && is_member(host.id()));
     running.all(|host| host.server().leader() == Some(leader))
 }
 
@@ -137,36 +148,36 @@ mod tests {
     }
 
     #[test]
-    fn a_crash_of_the_leader_is_an_outage() {
-        let crashes = scenario("servers 3\nuntil 3s\nwhen leader after 1s crash leader\n");
-        let found = outages(&crashes, 1);
+    fn losing_the_leader_or_its_quorum_is_an_outage() {
+        let crash = scenario("servers 3\nuntil 3s\nwhen leader after 1s crash leader\n");
+        let found = outages(&crash, 1);
         let [Some(length_us)] = found[..] else {
             panic!("{found:?}");
         };
         assert!((100_000..900_000).contains(&length_us), "{length_us}");
-        // Nobody is left to lead.
-        let ends = scenario("servers 1\nuntil 3s\nwhen leader after 1s crash leader\n");
-        assert_eq!(outages(&ends, 1), [None]);
+        let no_successor = scenario("servers 1\nuntil 3s\nwhen leader after 1s crash leader\n");
+        assert_eq!(outages(&no_successor, 1), [None]);
         assert_eq!(outages(&scenario("servers 3\nuntil 3s\n"), 1), []);
-        // Who was removed goes on running, and follows nobody.
-        let removes = scenario("servers 5\nuntil 5s\nwhen leader after 1s remove leader\n");
-        assert!(matches!(outages(&removes, 1)[..], [Some(_)]));
-        // A leader without a majority is none.
-        let alone = scenario("servers 3\nuntil 3s\nwhen leader after 1s crash followers\n");
-        assert_eq!(outages(&alone, 1), [None]);
-        // Who is paused leads nobody.
-        let pauses = scenario("servers 3\nuntil 3s\nwhen leader after 1s pause leader\n");
-        assert_eq!(outages(&pauses, 1).len(), 1);
+        // The removed server keeps running, but never follows the new leader.
+        let removal = scenario("servers 5\nuntil 5s\nwhen leader after 1s remove leader\n");
+        assert!(matches!(outages(&removal, 1)[..], [Some(_)]));
+        let no_quorum = scenario("servers 3\nuntil 3s\nwhen leader after 1s crash followers\n");
+        assert_eq!(outages(&no_quorum, 1), [None]);
+        let pause = scenario("servers 3\nuntil 3s\nwhen leader after 1s pause leader\n");
+        assert_eq!(outages(&pause, 1).len(), 1);
     }
 
     #[test]
-    fn who_was_elected_is_heard_of_later() {
+    fn followers_learn_of_the_leader_after_it_is_elected() {
         let fresh = scenario("servers 5\nuntil 3s\n");
-        let elected = first_outage(&fresh, 4, Until::Elected);
-        let follow = first_outage(&fresh, 4, Until::AllFollow);
-        assert!(elected.length_us < follow.length_us);
+        let elected = first_election(&fresh, 4, ElectionEnd::LeaderElected);
+        let followed = first_election(&fresh, 4, ElectionEnd::AllFollowing);
+        assert!(elected.duration_us < followed.duration_us);
         assert!(elected.messages >= 8);
-        let nobody = scenario("servers 3\nuntil 1s\nat 0s crash 1\nat 0s crash 2\n");
-        assert_eq!(first_outage(&nobody, 1, Until::Elected).length_us, None);
+        let no_quorum = scenario("servers 3\nuntil 1s\nat 0s crash 1\nat 0s crash 2\n");
+        assert_eq!(
+            first_election(&no_quorum, 1, ElectionEnd::LeaderElected).duration_us,
+            None
+        );
     }
 }

@@ -1,265 +1,360 @@
-//! Which election timeouts suit a network and its disks?
+//! Recommends election timeouts for a network.
+//!
+//! The shortest timeout is calculated: it must cover enough consecutive lost or late heartbeats
+//! that there is at most one spurious election per year. The width of the range is found by
+//! simulation, as the candidate with the lowest mean failover time.
 
 use std::ops::RangeInclusive;
 
 use raftworks_sim::settings::Distribution;
-use raftworks_sim::{Host, LinkSettings, Span, World};
+use raftworks_sim::{Action, Host, LinkSettings, Span, World};
 
-use crate::failover::presets::{Line, Outcome, Timing};
+use super::case::{ElectionTiming, FailoverCase, FailoverResults, TimeoutRange};
+use super::{set_timeouts, words};
+use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
+use crate::experiment::csv::{CsvWriter, format_number};
+use crate::experiment::statistics::Sample;
+use crate::experiment::{Experiment, ExperimentReport, TrialSource};
 use crate::quorum::placement::middle;
 
-/// How a cluster is connected, in microseconds.
+/// The supported mean round-trip times.
+pub const ROUND_TRIP_RANGE_US: RangeInclusive<u64> = 1..=10_000_000;
+/// The supported disk latencies.
+pub const DISK_RANGE_US: RangeInclusive<u64> = 1..=10_000_000;
+/// The supported heartbeat intervals.
+pub const HEARTBEAT_RANGE_US: RangeInclusive<u64> = 1_000..=10_000_000;
+/// The supported cluster sizes.
+pub const SERVER_RANGE: RangeInclusive<u64> = 3..=25;
+
+const YEAR_US: f64 = 365.25 * 24.0 * 3_600.0 * 1e6;
+/// The candidate widths of the timeout range, as multiples of the time that a vote takes.
+const RANGE_WIDTHS: [u64; 5] = [4, 8, 12, 16, 24];
+/// The message loss that is assumed even for a lossless cluster.
+const MIN_LOSS: f64 = 0.001;
+/// The 99th percentile of the standard normal distribution.
+const Z_99: f64 = 2.33;
+
+/// The properties of a deployment that determine suitable election timeouts.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Conditions {
-    /// To another server and back, on average.
-    pub round_trip: u64,
-    /// The same for one in a hundred messages: most are quicker.
-    pub slow_round_trip: u64,
-    /// The median of a write to disk.
-    pub disk: u64,
-    /// How often a leader says that it is there.
-    pub heartbeat: u64,
-    /// Which part of all messages is lost.
+pub struct NetworkConditions {
+    /// The mean round-trip time between servers.
+    pub round_trip_us: u64,
+    /// The 99th percentile of the round-trip time.
+    pub round_trip_p99_us: u64,
+    /// The median latency of a disk write.
+    pub disk_us: u64,
+    /// The heartbeat interval.
+    pub heartbeat_us: u64,
+    /// The fraction of messages that are lost.
     pub loss: f64,
-    /// How many servers there are.
+    /// The cluster size.
     pub servers: u64,
 }
 
-/// What suits them.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Advice {
-    /// From when to when a follower should lose its patience, in microseconds.
-    pub election_timeout: (u64, u64),
-    /// At most so many elections a year happen although the leader is well.
-    pub needless_a_year: f64,
-    /// How long the cluster is without a leader when one crashes.
-    pub without_leader: Outcome,
-}
-
-const YEAR_US: f64 = 365.25 * 24.0 * 3_600.0 * 1e6;
-/// How many times as long as a vote takes the timeouts may differ: what is best is tried.
-const WIDTHS: [u64; 5] = [4, 8, 12, 16, 24];
-
-/// The round trips, writes and heartbeats that there can be, in microseconds.
-pub const ROUND_TRIPS: RangeInclusive<u64> = 1..=10_000_000;
-/// See [`ROUND_TRIPS`].
-pub const DISKS: RangeInclusive<u64> = 1..=10_000_000;
-/// See [`ROUND_TRIPS`].
-pub const HEARTBEATS: RangeInclusive<u64> = 1_000..=10_000_000;
-/// How many servers there can be.
-pub const SERVERS: RangeInclusive<u64> = 3..=25;
-
-/// A thousand crashes of a leader that says so often that it is there: what the page measures,
-/// and the command line repeats.
-pub fn crash(timing: Timing, heartbeat: u64) -> Line {
-    let (from, to) = timing.election_timeout;
-    // Whom ten elections do not help, nothing does.
-    let until_s = (10 * to / 1_000_000).max(20);
-    timing.line(
-        heartbeat,
-        Span::between(from, to).to_string(),
-        1_000,
-        until_s,
-    )
-}
-
-/// More messages than these are lost in any network.
-const LEAST_LOSS: f64 = 0.001;
-
-/// What one in a hundred messages takes.
-fn slow(link: LinkSettings) -> u64 {
-    let Span { min_us, max_us, .. } = link.latency;
-    let latency = match link.latency.shape {
-        Distribution::Uniform => max_us,
-        // One in a hundred is so many times as far from the middle as one in six.
-        Distribution::LogNormal => {
-            let apart = (max_us as f64 / min_us.max(1) as f64).sqrt();
-            (middle(link.latency) as f64 * apart.powf(2.33)) as u64
-        }
-    };
-    let is_often = link.straggler_ppm >= 10_000;
-    let more = if is_often { link.straggler.max_us } else { 0 };
-    latency + link.jitter_us + more
-}
-
-impl Conditions {
-    /// Those of a cluster: of its slowest connection, and of its slowest disk.
-    pub fn of(world: &World) -> Conditions {
+impl NetworkConditions {
+    /// Takes the conditions from the slowest link and the slowest disk of a cluster.
+    pub fn of(world: &World) -> NetworkConditions {
         let (hosts, settings) = (world.hosts(), world.settings());
         let ids = || hosts.iter().map(Host::id);
         let pairs = ids().flat_map(|from| ids().map(move |to| (from, to)));
-        let both = |(from, to)| {
-            Some([
-                world.link(from, to)?.settings,
-                world.link(to, from)?.settings,
-            ])
-        };
-        let links: Vec<[LinkSettings; 2]> = pairs.filter_map(both).collect();
-        let slowest = |takes: fn(LinkSettings) -> u64| {
-            let trips = links
+        let both_ways = |(a, b)| Some([world.link(a, b)?.settings, world.link(b, a)?.settings]);
+        let links: Vec<[LinkSettings; 2]> = pairs.filter_map(both_ways).collect();
+        let max_round_trip_us = |one_way_us: fn(LinkSettings) -> u64| {
+            let round_trips = links
                 .iter()
-                .map(|both| both.iter().copied().map(takes).sum());
-            trips.max().unwrap_or(0)
+                .map(|[there, back]| one_way_us(*there) + one_way_us(*back));
+            round_trips.max().unwrap_or(0)
         };
-        let disks = hosts
+        let round_trip_us = max_round_trip_us(|link| middle(link.latency));
+        let disks_us = hosts
             .iter()
             .map(|host| middle(host.disk().takes().unwrap_or(settings.disk)));
-        let loss = links
+        let loss_ppm = links
             .iter()
             .map(|[there, _]| there.loss_ppm)
             .max()
             .unwrap_or(0);
-        let round_trip: u64 = slowest(|link| middle(link.latency));
-        let within =
-            |us: u64, bounds: RangeInclusive<u64>| us.clamp(*bounds.start(), *bounds.end());
-        Conditions {
-            round_trip: within(round_trip, ROUND_TRIPS),
-            slow_round_trip: slowest(slow).max(round_trip).max(1),
-            disk: within(disks.max().unwrap_or(0), DISKS),
-            heartbeat: within(settings.heartbeat_us, HEARTBEATS),
-            loss: (f64::from(loss) / 1e6).max(LEAST_LOSS),
-            servers: (hosts.len() as u64).clamp(*SERVERS.start(), *SERVERS.end()),
+        let clamp =
+            |value: u64, range: RangeInclusive<u64>| value.clamp(*range.start(), *range.end());
+        NetworkConditions {
+            round_trip_us: clamp(round_trip_us, ROUND_TRIP_RANGE_US),
+            round_trip_p99_us: max_round_trip_us(latency_p99_us).max(round_trip_us).max(1),
+            disk_us: clamp(disks_us.max().unwrap_or(0), DISK_RANGE_US),
+            heartbeat_us: clamp(settings.heartbeat_us, HEARTBEAT_RANGE_US),
+            loss: (f64::from(loss_ppm) / 1e6).max(MIN_LOSS),
+            servers: clamp(hosts.len() as u64, SERVER_RANGE),
         }
     }
 
-    /// How many heartbeats in a row have to be missing until a follower loses its patience.
-    pub fn misses(&self, election_timeout: (u64, u64)) -> u64 {
-        election_timeout.0.saturating_sub(self.slow_round_trip) / self.heartbeat.max(1)
+    /// Returns ranges of several widths that start at the shortest timeout with at most one
+    /// spurious election per year. Returns none if too many messages are lost.
+    pub fn candidates(&self) -> Vec<TimeoutRange> {
+        let Some(misses) = (1..=100).find(|&misses| self.spurious_per_year(misses) <= 1.0) else {
+            return Vec::new();
+        };
+        let round_up_to_ms = |us: u64| us.div_ceil(1_000).max(1) * 1_000;
+        let min_us = round_up_to_ms(misses * self.heartbeat_us + self.round_trip_p99_us);
+        let vote_us = self.round_trip_us + 2 * self.disk_us;
+        RANGE_WIDTHS
+            .map(|width| (min_us, min_us + round_up_to_ms(width * vote_us)))
+            .into()
     }
 
-    /// How many elections a year nobody needed, at most, if followers wait for so many
-    /// heartbeats that are lost, or slower than all but one in a hundred. Each heartbeat to
-    /// each follower may be the first of them.
-    fn needless(&self, heartbeats: u64) -> f64 {
-        let heartbeats = i32::try_from(heartbeats).unwrap_or(i32::MAX);
-        let missed = (self.loss + 0.01).min(1.0).powi(heartbeats);
+    /// Returns the number of consecutive heartbeats that a follower must miss to time out.
+    pub(super) fn misses_until_timeout(&self, (min_us, _): TimeoutRange) -> u64 {
+        min_us.saturating_sub(self.round_trip_p99_us) / self.heartbeat_us.max(1)
+    }
+
+    /// Returns an upper bound on spurious elections per year, if it takes `misses` consecutive
+    /// missed heartbeats to time out. A heartbeat is missed if it is lost or slower than the 99th
+    /// percentile, and each heartbeat to each follower may start such a streak.
+    fn spurious_per_year(&self, misses: u64) -> f64 {
+        let misses = i32::try_from(misses).unwrap_or(i32::MAX);
+        let streak_probability = (self.loss + 0.01).min(1.0).powi(misses);
         let followers = self.servers.saturating_sub(1) as f64;
-        followers * YEAR_US / self.heartbeat.max(1) as f64 * missed
+        followers * YEAR_US / self.heartbeat_us.max(1) as f64 * streak_probability
     }
 
-    /// The crashes that show how these election timeouts do, in microseconds.
-    pub fn crashes(&self, election_timeout: (u64, u64)) -> Line {
-        let timing = Timing {
+    fn case(&self, election_timeout: TimeoutRange) -> FailoverCase {
+        let timing = ElectionTiming {
             election_timeout,
-            round_trip: self.round_trip,
-            disk: self.disk,
+            round_trip_us: self.round_trip_us,
+            disk_us: self.disk_us,
         };
-        crash(timing, self.heartbeat)
-    }
-
-    /// What there is to say of these election timeouts, once the crashes were measured.
-    pub fn advise(&self, election_timeout: (u64, u64), without_leader: Outcome) -> Advice {
-        Advice {
-            election_timeout,
-            needless_a_year: self.needless(self.misses(election_timeout)),
-            without_leader,
-        }
-    }
-
-    /// How these election timeouts do, in microseconds. The leader's heartbeats have to be closer
-    /// together than the shortest one.
-    pub fn judge(&self, election_timeout: (u64, u64)) -> Option<Advice> {
-        let line = self.crashes(election_timeout);
-        let scenario = line.scenario().ok()?;
-        let crashes = (0..line.runs).map(|run| line.run(&scenario, run));
-        Some(self.advise(election_timeout, Outcome::of(crashes)))
-    }
-
-    /// The shortest timeouts that cause at most one needless election a year, more and less far
-    /// apart. None if too much is lost for that.
-    pub fn candidates(&self) -> Vec<(u64, u64)> {
-        let heartbeats = (1..=100).find(|&count| self.needless(count) <= 1.0);
-        let shortest = heartbeats.map(|count| count * self.heartbeat + self.slow_round_trip);
-        let vote = self.round_trip + 2 * self.disk;
-        // Nobody sets them more exactly than to a millisecond.
-        let round = |us: u64| us.div_ceil(1_000).max(1) * 1_000;
-        let apart = |shortest: u64| {
-            let shortest = round(shortest);
-            WIDTHS.map(|width| (shortest, shortest + round(width * vote)))
-        };
-        shortest.into_iter().flat_map(apart).collect()
-    }
-
-    /// The best of the candidates. None if too much is lost for any.
-    pub fn advice(&self) -> Option<Advice> {
-        let all = self.candidates().into_iter();
-        quickest(all.filter_map(|timeout| self.judge(timeout)))
+        timing.case(self.heartbeat_us)
     }
 }
 
-/// With which of these a cluster is without a leader for the shortest time, on average.
-pub fn quickest(all: impl IntoIterator<Item = Advice>) -> Option<Advice> {
-    let mean = |advice: &Advice| advice.without_leader.took.mean();
-    all.into_iter().min_by(|a, b| mean(a).total_cmp(&mean(b)))
+/// Estimates the 99th percentile of a link's one-way latency.
+fn latency_p99_us(link: LinkSettings) -> u64 {
+    let Span { min_us, max_us, .. } = link.latency;
+    let latency_us = match link.latency.shape {
+        Distribution::Uniform => max_us,
+        // The bounds of a log-normal span are one standard deviation from its median.
+        Distribution::LogNormal => {
+            let deviation = (max_us as f64 / min_us.max(1) as f64).sqrt();
+            (middle(link.latency) as f64 * deviation.powf(Z_99)) as u64
+        }
+    };
+    let stragglers_reach_p99 = link.straggler_ppm >= 10_000;
+    let straggler_us = if stragglers_reach_p99 {
+        link.straggler.max_us
+    } else {
+        0
+    };
+    latency_us + link.jitter_us + straggler_us
+}
+
+/// The experiment that picks the timeout range with the lowest mean failover time.
+#[derive(Clone, PartialEq, Debug)]
+pub struct TimeoutSearch {
+    /// The deployment.
+    pub conditions: NetworkConditions,
+    /// The ranges to choose from. Those that a scenario cannot have are skipped.
+    pub candidates: Vec<TimeoutRange>,
+    /// The range that is in use, which is measured for comparison.
+    pub current: Option<TimeoutRange>,
+}
+
+/// The result of a [`TimeoutSearch`].
+#[derive(Clone, PartialEq, Debug)]
+pub struct TimeoutReport {
+    /// The deployment.
+    pub conditions: NetworkConditions,
+    /// The best candidate.
+    pub best: TimeoutAssessment,
+    /// The range that is in use.
+    pub current: Option<TimeoutAssessment>,
+}
+
+/// The behavior of a cluster with one timeout range.
+#[derive(Clone, PartialEq, Debug)]
+pub struct TimeoutAssessment {
+    /// The range.
+    pub election_timeout: TimeoutRange,
+    /// An upper bound on the elections per year that happen although the leader is healthy.
+    pub spurious_per_year: f64,
+    /// The failover times after a crash of the leader.
+    pub failover_ms: Sample,
+}
+
+impl Experiment for TimeoutSearch {
+    type Report = TimeoutReport;
+
+    fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<TimeoutReport> {
+        let conditions = self.conditions;
+        let is_valid = |range: &TimeoutRange| conditions.case(*range).series(None).is_ok();
+        let current = self.current.filter(is_valid);
+        let candidates = self.candidates.iter().copied().filter(is_valid);
+        let ranges: Vec<TimeoutRange> = current.into_iter().chain(candidates).collect();
+        let cases = ranges.iter().map(|range| conditions.case(*range)).collect();
+        let results = FailoverResults::request(cases, None, trials)?;
+        if !results.iter().all(|it| it.is_complete) {
+            return None;
+        }
+        let mut assessments =
+            ranges
+                .into_iter()
+                .zip(results)
+                .map(|(range, results)| TimeoutAssessment {
+                    election_timeout: range,
+                    spurious_per_year: conditions
+                        .spurious_per_year(conditions.misses_until_timeout(range)),
+                    failover_ms: results.times_ms,
+                });
+        let current = current.and_then(|_| assessments.next());
+        let best =
+            assessments.min_by(|a, b| a.failover_ms.mean().total_cmp(&b.failover_ms.mean()))?;
+        Some(TimeoutReport {
+            conditions,
+            best,
+            current,
+        })
+    }
+}
+
+impl TimeoutReport {
+    /// Returns whether the cluster already uses the best range.
+    pub fn is_best_in_use(&self) -> bool {
+        let current = self.current.as_ref();
+        current.is_some_and(|it| it.election_timeout == self.best.election_timeout)
+    }
+
+    /// Returns the actions that switch a cluster to the best range, or `None` if it is in use.
+    pub fn actions(&self) -> Option<Vec<Action>> {
+        let actions = || set_timeouts(self.best.election_timeout, self.conditions.heartbeat_us);
+        (!self.is_best_in_use()).then(actions)
+    }
+}
+
+impl ExperimentReport for TimeoutReport {
+    fn chart(&self, size: ChartSize) -> Option<Chart> {
+        let words = words::elections();
+        let mut curves = vec![self.best.curve(words::timeouts().these)];
+        let current = self.current.as_ref().filter(|_| !self.is_best_in_use());
+        curves.extend(current.map(|current| current.curve(words.yours_now)));
+        let values = curves.iter().flat_map(|curve| curve.sample.values());
+        let scale = AxisScale::fitting(values, AxisUnit::Milliseconds);
+        Some(cdf_chart(words.over_after, "", &curves, &scale, size))
+    }
+
+    fn to_csv(&self) -> String {
+        let mut csv =
+            CsvWriter::with_header(["from", "to", "p50", "p90", "p99", "needless_a_year"]);
+        for assessment in std::iter::once(&self.best).chain(&self.current) {
+            let (min_us, max_us) = assessment.election_timeout;
+            let range_ms = [min_us, max_us].map(|us| us as f64 / 1_000.0);
+            let quantiles =
+                [0.5, 0.9, 0.99].map(|fraction| assessment.failover_ms.quantile(fraction));
+            let numbers = range_ms
+                .into_iter()
+                .chain(quantiles)
+                .chain([assessment.spurious_per_year]);
+            csv.row(numbers.map(format_number));
+        }
+        csv.finish()
+    }
+}
+
+impl TimeoutAssessment {
+    /// Formats the range in the current language.
+    pub(super) fn range_text(&self) -> String {
+        let (min_us, max_us) = self.election_timeout;
+        words::elections()
+            .from_to
+            .with([&words::span(min_us), &words::span(max_us)])
+    }
+
+    fn curve(&self, name: &str) -> CdfCurve<'_> {
+        CdfCurve::new(format!("{name}: {}", self.range_text()), &self.failover_ms)
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::experiment::report_of;
 
-    const NEAR: Conditions = Conditions {
-        round_trip: 500,
-        slow_round_trip: 2_000,
-        disk: 2_000,
-        heartbeat: 50_000,
+    const LAN: NetworkConditions = NetworkConditions {
+        round_trip_us: 500,
+        round_trip_p99_us: 2_000,
+        disk_us: 2_000,
+        heartbeat_us: 50_000,
         loss: 0.001,
         servers: 5,
     };
 
-    #[test]
-    fn worse_networks_need_more_patience() {
-        let near = NEAR.advice().unwrap();
-        let (from, to) = near.election_timeout;
-        assert!(
-            (150_000..350_000).contains(&from) && to > from + 10_000,
-            "{near:?}"
-        );
-        assert!(near.needless_a_year <= 1.0);
-        let lossy = Conditions { loss: 0.2, ..NEAR }.advice().unwrap();
-        assert!(lossy.election_timeout.0 > 2 * from);
-        let far = Conditions {
-            round_trip: 70_000,
-            slow_round_trip: 150_000,
-            ..NEAR
+    fn best_of(
+        conditions: NetworkConditions,
+        candidates: Vec<TimeoutRange>,
+    ) -> Option<TimeoutAssessment> {
+        let search = TimeoutSearch {
+            conditions,
+            candidates,
+            current: None,
         };
-        let far = far.advice().unwrap();
-        assert!(far.election_timeout.1 - far.election_timeout.0 > 200_000);
-        assert!(far.without_leader.took.mean() > near.without_leader.took.mean());
+        Some(report_of::<TimeoutSearch>(search)?.best)
+    }
+
+    fn recommend(conditions: NetworkConditions) -> Option<TimeoutAssessment> {
+        best_of(conditions, conditions.candidates())
     }
 
     #[test]
-    fn ones_own_timeouts_are_judged() {
-        let judge = |from, to| NEAR.judge((from, to)).unwrap();
-        let (hasty, patient) = (judge(60_000, 120_000), judge(500_000, 1_000_000));
-        assert!(hasty.needless_a_year > 1_000.0 && patient.needless_a_year < 1.0);
-        let median = |advice: &Advice| advice.without_leader.took.quantile(0.5);
-        assert!(median(&hasty) < median(&patient) / 3.0);
+    fn worse_networks_need_longer_timeouts() {
+        let lan = recommend(LAN).unwrap();
+        let (min_us, max_us) = lan.election_timeout;
+        assert!(
+            (150_000..350_000).contains(&min_us) && max_us > min_us + 10_000,
+            "{lan:?}"
+        );
+        assert!(lan.spurious_per_year <= 1.0);
+        let lossy = recommend(NetworkConditions { loss: 0.2, ..LAN }).unwrap();
+        assert!(lossy.election_timeout.0 > 2 * min_us);
+        let wan = NetworkConditions {
+            round_trip_us: 70_000,
+            round_trip_p99_us: 150_000,
+            ..LAN
+        };
+        let wan = recommend(wan).unwrap();
+        assert!(wan.election_timeout.1 - wan.election_timeout.0 > 200_000);
+        assert!(wan.failover_ms.mean() > lan.failover_ms.mean());
     }
 
     #[test]
-    fn a_cluster_has_the_conditions_of_its_slowest_parts() {
-        let text = "servers 3\nlatency 1ms..3ms\ndisk 1ms~4ms\nheartbeat 40ms\nloss 2%\nlink 1 <-> 2 latency 10ms\n";
-        let scenario = raftworks_sim::Scenario::parse(text).unwrap();
-        let own = Conditions::of(&World::new(std::sync::Arc::new(scenario), 1));
-        let expected = Conditions {
-            round_trip: 20_000,
-            slow_round_trip: 20_000,
-            disk: 2_000,
-            heartbeat: 40_000,
+    fn short_timeouts_trade_spurious_elections_for_fast_failover() {
+        let assess = |range| best_of(LAN, vec![range]).unwrap();
+        let (short, long) = (assess((60_000, 120_000)), assess((500_000, 1_000_000)));
+        assert!(short.spurious_per_year > 1_000.0 && long.spurious_per_year < 1.0);
+        assert!(short.failover_ms.quantile(0.5) < long.failover_ms.quantile(0.5) / 3.0);
+    }
+
+    #[test]
+    fn conditions_come_from_the_slowest_link_and_disk() {
+        let text = "servers 3\nlatency 1ms..3ms\ndisk 1ms~4ms\nheartbeat 40ms\nloss 2%\n\
+                    link 1 <-> 2 latency 10ms\n";
+        let expected = NetworkConditions {
+            round_trip_us: 20_000,
+            round_trip_p99_us: 20_000,
+            disk_us: 2_000,
+            heartbeat_us: 40_000,
             loss: 0.02,
             servers: 3,
         };
-        assert_eq!(own, expected);
-        // One in a hundred log-normal messages is later than this, and few are much later.
-        let wide = LinkSettings {
+        assert_eq!(
+            NetworkConditions::of(crate::run_of(text, 0).world()),
+            expected
+        );
+        let log_normal = LinkSettings {
             latency: Span::around(1_000, 4_000),
             ..LinkSettings::default()
         };
-        assert!((9_000..11_000).contains(&slow(wide)), "{}", slow(wide));
+        let p99_us = latency_p99_us(log_normal);
+        assert!((9_000..11_000).contains(&p99_us), "{p99_us}");
     }
 
     #[test]
-    fn nothing_helps_where_nothing_arrives() {
-        assert_eq!(Conditions { loss: 1.0, ..NEAR }.advice(), None);
+    fn there_is_no_recommendation_if_all_messages_are_lost() {
+        assert_eq!(recommend(NetworkConditions { loss: 1.0, ..LAN }), None);
     }
 }

@@ -1,217 +1,254 @@
-//! Experiments that others published, as they are shown: what came out for them, beside what
-//! comes out here.
+//! Repeats a published experiment and compares the results. The playground does so for Figure 16.
 
-use std::rc::Rc;
+use std::ops::Range;
 
-use crate::failover::presets::{Line, Outcome, Preset, UPPER_HALF, Verdict};
+use raftworks_sim::{Run, World};
+use raftworks_view::link::{LinkError, Pairs};
 use raftworks_view::page::Room;
 
-use crate::experiment::charts::{Chart, Curve, Scale, Unit, shares};
-use crate::experiment::portions::Measures;
-use crate::failover::lines::Lines;
-use crate::failover::words;
-use raftworks_view::fixed::cell;
+use super::case::{Agreement, FailoverResults};
+use super::presets::{FIGURE_16_QUANTILES, FailoverPreset, UPPER_HALF_LEN};
+use super::words;
+use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
+use crate::experiment::csv::CsvWriter;
+use crate::experiment::statistics::Statistic;
+use crate::experiment::{
+    Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
+};
+use crate::parameters::LabParameters;
 
-/// The id of the lab that reproduces Figure 16.
-pub const FIGURE_16_ROOM: Room = Room::Lab("figure-16");
-
-/// What a line is called where one sees in which half of the figure it stands.
-fn name_of(line: &Line) -> String {
-    let name = line.name.split(" (").next().unwrap_or_default();
-    name.replace('-', "\u{2013}")
-}
-
-/// The lines of an experiment, and what came out, as a chart: a curve for each, and what was
-/// published as circles.
-pub fn chart(preset: Preset, outcomes: &[(Line, Outcome)], size: (f64, f64)) -> Chart {
-    // The figure shows one line in both of its halves.
-    let is_new = |(place, (line, _)): &(usize, &(Line, Outcome))| {
-        let mut before = outcomes.iter().take(*place);
-        before.all(|(other, _)| other.text != line.text)
-    };
-    let curves = outcomes.iter().enumerate().filter(is_new).map(|it| it.1);
-    let curves = curves.map(|(line, outcome)| Curve::of(name_of(line), line, outcome));
-    let curves: Vec<Curve<'_>> = curves.collect();
-    let values = outcomes.iter().flat_map(|(_, it)| it.took.values());
-    let scale = Scale::of(&values.copied().collect::<Vec<f64>>(), Unit::Ms);
-    let words = words::elections();
-    let source = match preset {
-        Preset::Figure16 => words.paper,
-        Preset::WideArea | Preset::Backoff => words.as_published,
-    };
-    shares(words.over_after, source, &curves, &scale, size)
-}
-
-/// Figure 16 of the paper, measured again.
-#[derive(Default)]
-pub struct Measuring {
-    all: Vec<Line>,
-    lines: Lines,
-}
-
-/// What came of it so far.
-#[derive(Clone, PartialEq, Debug, Default)]
-pub struct Results {
-    /// How many crashes are over.
-    pub over: usize,
-    /// Of how many.
-    pub of: usize,
-    lines: Rc<[(Line, Outcome)]>,
-}
-
-/// A line as it is shown.
+/// The experiment that repeats a preset.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Row {
-    /// From when to when followers lose their patience.
+pub struct Reproduction {
+    /// The preset.
+    pub preset: FailoverPreset,
+    /// The seeds to run instead of each case's usual ones.
+    pub seeds: Option<Range<u64>>,
+}
+
+/// The results of a [`Reproduction`] so far.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ReproductionReport {
+    preset: FailoverPreset,
+    /// The results of each of the preset's cases.
+    pub results: Vec<FailoverResults>,
+}
+
+/// A row of the table that compares results with Figure 16.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Figure16Row {
+    /// The election timeout range.
     pub name: String,
-    /// After how long which part of the crashes is over: here, and as published.
-    pub values: [(String, String); 3],
-    /// Whether that is the same; nothing as long as it is measured.
-    pub agrees: Option<bool>,
+    /// The simulated and the published p50, p90 and p99. Unknown values are empty.
+    pub quantiles: [(String, String); 3],
+    /// Whether they match, or `None` until the row is complete.
+    pub matches: Option<bool>,
 }
 
-/// Which parts are told.
-const PARTS: [f64; 3] = [0.5, 0.9, 0.99];
+/// The parameters of the Figure 16 lab, of which there are none.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Figure16Parameters;
 
-impl Measures for Measuring {
-    type Asked = ();
-    type Results = Results;
+impl LabParameters for Figure16Parameters {
+    const ROOM: Room = Room::Lab("figure-16");
 
-    fn want(&mut self, (): &()) {
-        self.all = Preset::Figure16.lines();
-        self.lines.want(&self.all);
+    fn to_query(&self) -> Vec<(&'static str, String)> {
+        Vec::new()
     }
 
-    fn next(&mut self, most: usize) -> Option<String> {
-        self.lines.next(most)
-    }
-
-    fn hear(&mut self, answer: &str) -> bool {
-        self.lines.hear(answer)
-    }
-
-    fn results(&self) -> Results {
-        let (over, of) = self.lines.progress();
-        let lines = self.all.iter().cloned().zip(self.lines.outcomes());
-        let lines = lines.collect();
-        Results { over, of, lines }
+    fn from_query(_: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
+        Ok(None)
     }
 }
 
-fn is_over((line, outcome): &(Line, Outcome)) -> bool {
-    outcome.took.values().len() as u64 == line.runs
-}
+impl Experiment for Reproduction {
+    type Report = ReproductionReport;
 
-fn agrees((line, outcome): &(Line, Outcome)) -> bool {
-    outcome.verdict(line) == Verdict::AsPublished
-}
-
-/// After how many milliseconds this part was over, as published.
-fn published(line: &Line, part: f64) -> Option<f64> {
-    let mut published = line.published.iter();
-    let published = published.find(|it| it.part == Some(part));
-    published.map(|it| it.ms)
-}
-
-fn row(it: &(Line, Outcome)) -> Row {
-    let ((line, outcome), is_over) = (it, is_over(it));
-    let said = |value: Option<f64>| value.map_or(String::new(), |ms| Unit::Ms.say(ms));
-    let values = PARTS.map(|part| {
-        let ours = is_over.then(|| outcome.took.quantile(part));
-        (said(ours), said(published(line, part)))
-    });
-    Row {
-        name: name_of(line),
-        values,
-        agrees: is_over.then(|| agrees(it)),
-    }
-}
-
-impl Results {
-    /// The answer, once there is one.
-    pub fn headline(&self) -> Option<String> {
-        let words = words::published();
-        let (agree, all) = (
-            self.lines.iter().filter(|it| agrees(it)).count(),
-            self.lines.len(),
-        );
-        let is_over = self.of > 0 && self.over == self.of;
-        is_over.then(|| {
-            if agree == all {
-                words.all_agree.with([&all])
-            } else {
-                words.some_agree.with([&agree, &all])
-            }
+    fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<ReproductionReport> {
+        Some(ReproductionReport {
+            preset: self.preset,
+            results: FailoverResults::request(self.preset.cases(), self.seeds.as_ref(), trials)?,
         })
     }
+}
 
-    /// The two halves of the figure, each with its lines.
-    pub fn halves(&self) -> [(&'static str, Vec<Row>); 2] {
-        let (upper, lower) = self.lines.split_at(UPPER_HALF.min(self.lines.len()));
+impl MeasuringLab for Reproduction {
+    type Parameters = Figure16Parameters;
+
+    const FILE_STEM: &str = "figure-16";
+
+    fn new(_: &Figure16Parameters, _: &Run) -> Reproduction {
+        Reproduction {
+            preset: FailoverPreset::Figure16,
+            seeds: None,
+        }
+    }
+
+    fn question() -> &'static str {
+        words::published().question
+    }
+
+    fn summary(&self, report: Option<&ReproductionReport>) -> LabSummary {
         let words = words::published();
-        let rows = |lines: &[(Line, Outcome)]| lines.iter().map(row).collect();
+        let complete = report.filter(|it| it.results.iter().all(|it| it.is_complete));
+        let counts = complete.map(|it| (it.count(Agreement::Matches), it.results.len()));
+        LabSummary {
+            headline: match counts {
+                None => words.question.to_owned(),
+                Some((matching, total)) if matching == total => words.all_agree.with([&total]),
+                Some((matching, total)) => words.some_agree.with([&matching, &total]),
+            },
+            details: words.what.to_owned(),
+        }
+    }
+
+    fn status(&self, _: Option<&ReproductionReport>, progress: TrialProgress) -> LabStatus {
+        LabStatus {
+            text: words::published()
+                .crashes
+                .with([&progress.finished, &progress.total]),
+            is_finished: progress.remaining() == 0,
+        }
+    }
+
+    fn command(&self) -> String {
+        format!("raftworks bench --preset {}", self.preset.name())
+    }
+}
+
+impl ReproductionReport {
+    /// Returns the number of cases with this outcome.
+    pub fn count(&self, agreement: Agreement) -> usize {
+        self.results
+            .iter()
+            .filter(|it| it.agreement() == agreement)
+            .count()
+    }
+
+    /// Returns the heading and the rows for each half of Figure 16.
+    pub fn figure_16_halves(&self) -> [(&'static str, Vec<Figure16Row>); 2] {
+        let (upper, lower) = self
+            .results
+            .split_at(UPPER_HALF_LEN.min(self.results.len()));
+        let words = words::published();
+        let rows = |results: &[FailoverResults]| results.iter().map(Figure16Row::new).collect();
         [
             (words.wider_timeouts, rows(upper)),
             (words.shorter_timeouts, rows(lower)),
         ]
     }
 
-    /// The figure, as far as it is measured.
-    pub fn chart(&self, size: (f64, f64)) -> Option<Chart> {
-        let lines = self.lines.iter().filter(|it| is_over(it)).cloned();
-        let lines: Vec<(Line, Outcome)> = lines.collect();
-        (!lines.is_empty()).then(|| chart(Preset::Figure16, &lines, size))
+    fn complete_results(&self) -> impl Iterator<Item = &FailoverResults> {
+        self.results.iter().filter(|it| it.is_complete)
+    }
+}
+
+impl ExperimentReport for ReproductionReport {
+    fn chart(&self, size: ChartSize) -> Option<Chart> {
+        // Figure 16 has one case twice.
+        let mut distinct: Vec<&FailoverResults> = Vec::new();
+        for results in self.complete_results() {
+            if distinct.iter().all(|it| it.case.text != results.case.text) {
+                distinct.push(results);
+            }
+        }
+        let curves: Vec<CdfCurve<'_>> =
+            distinct.iter().map(|it| it.curve(short_name(it))).collect();
+        let values = curves.iter().flat_map(|curve| curve.sample.values());
+        let scale = AxisScale::fitting(values, AxisUnit::Milliseconds);
+        let words = words::elections();
+        let legend = match self.preset {
+            FailoverPreset::Figure16 => words.paper,
+            FailoverPreset::WideArea | FailoverPreset::Backoff => words.as_published,
+        };
+        (!curves.is_empty()).then(|| cdf_chart(words.over_after, legend, &curves, &scale, size))
     }
 
-    /// The numbers, as comma-separated values, in milliseconds.
-    pub fn table(&self) -> String {
-        let mut text = String::from("line,p50,p90,p99,published p50,published p90,published p99\n");
-        for (line, outcome) in self.lines.iter().filter(|it| is_over(it)) {
-            let ours = PARTS.map(|part| outcome.took.quantile(part));
-            let theirs = PARTS.map(|part| published(line, part).unwrap_or(f64::NAN));
-            text += &line.name;
-            for ms in ours.into_iter().chain(theirs) {
-                text.push(',');
-                text += &cell(ms);
-            }
-            text.push('\n');
+    fn to_csv(&self) -> String {
+        let published = ["published p50", "published p90", "published p99"];
+        let mut csv =
+            CsvWriter::with_header(["line", "p50", "p90", "p99"].iter().chain(&published));
+        for FailoverResults { case, times_ms, .. } in self.complete_results() {
+            let simulated = FIGURE_16_QUANTILES.map(|fraction| times_ms.quantile(fraction));
+            let published = FIGURE_16_QUANTILES.map(|fraction| {
+                case.published_ms(Statistic::Quantile(fraction))
+                    .unwrap_or(f64::NAN)
+            });
+            csv.labeled_row(&case.name, simulated.into_iter().chain(published));
         }
-        text
+        csv.finish()
     }
+}
+
+impl Figure16Row {
+    fn new(results: &FailoverResults) -> Figure16Row {
+        let format =
+            |ms: Option<f64>| ms.map_or(String::new(), |ms| AxisUnit::Milliseconds.format(ms));
+        let quantiles = FIGURE_16_QUANTILES.map(|fraction| {
+            let simulated = results
+                .is_complete
+                .then(|| results.times_ms.quantile(fraction));
+            let published = results.case.published_ms(Statistic::Quantile(fraction));
+            (format(simulated), format(published))
+        });
+        Figure16Row {
+            name: short_name(results),
+            quantiles,
+            matches: results
+                .is_complete
+                .then(|| results.agreement() == Agreement::Matches),
+        }
+    }
+}
+
+/// Returns a case's name without "(lower half)", and with an en dash in its range.
+fn short_name(results: &FailoverResults) -> String {
+    let name = results.case.name.split(" (").next().unwrap_or_default();
+    name.replace('-', "\u{2013}")
 }
 
 #[cfg(test)]
 mod tests {
+    use std::rc::Rc;
+
     use super::*;
-    use crate::worker::work;
+    use crate::experiment::Runner;
 
     #[test]
-    fn each_line_is_judged_as_soon_as_it_is_over() {
-        let mut measuring = Measuring::default();
-        measuring.want(&());
-        let rows = |results: &Results| results.halves().map(|(_, rows)| rows);
-        let results = measuring.results();
-        assert_eq!(rows(&results).each_ref().map(Vec::len), [6, 5]);
-        assert!(results.headline().is_none() && results.chart((800.0, 500.0)).is_none());
-        // The first line has a hundred runs, and takes longest.
-        let told = std::cell::RefCell::new(String::new());
-        while rows(&measuring.results())[0][0].agrees.is_none() {
-            let order = measuring.next(20).unwrap();
-            work(&order, &|answer| answer.clone_into(&mut told.borrow_mut()));
-            assert!(measuring.hear(&told.take()), "{order}");
-        }
-        let results = measuring.results();
-        let [upper, lower] = rows(&results);
+    fn each_row_is_compared_as_soon_as_it_is_complete() {
+        let lab = Rc::new(Reproduction::new(
+            &Figure16Parameters,
+            &crate::run_of("servers 3\n", 0),
+        ));
+        let mut runner = Runner::new(Rc::clone(&lab));
+        let rows = |report: &ReproductionReport| report.figure_16_halves().map(|(_, rows)| rows);
+        let report = runner.evaluation().report.clone().unwrap();
+        assert_eq!(rows(&report).each_ref().map(Vec::len), [6, 5]);
         assert_eq!(
-            (upper[0].name.as_str(), upper[0].agrees),
+            lab.summary(Some(&report)).headline,
+            Reproduction::question()
+        );
+        assert_eq!(report.chart((800.0, 500.0)), None);
+        // The first row has 100 runs.
+        for _ in 0..5 {
+            let batch = runner.next_batch(20).unwrap();
+            runner.record(batch.run());
+        }
+        let report = runner.evaluation().report.clone().unwrap();
+        let [upper, lower] = rows(&report);
+        assert_eq!(
+            (upper[0].name.as_str(), upper[0].matches),
             ("150\u{2013}150 ms", Some(true))
         );
-        assert_eq!(upper[0].values[0].1, "41.1 s");
-        // What is published is known before anything is measured.
-        assert_eq!(lower[0].values[0], (String::new(), "30 ms".to_owned()));
-        assert_eq!((results.over, results.of), (100, 9_100));
-        let drawn = results.chart((800.0, 500.0)).unwrap().drawing;
-        assert_eq!(drawn.matches("class=\"dot\"").count(), 2);
-        assert_eq!(results.table().lines().count(), 2);
+        assert_eq!(upper[0].quantiles[0].1, "41.1 s");
+        // Published values are shown before anything is measured.
+        assert_eq!(lower[0].quantiles[0], (String::new(), "30 ms".to_owned()));
+        assert_eq!(
+            lab.status(Some(&report), runner.progress()).text,
+            "100 of 9100 crashes"
+        );
+        let drawing = report.chart((800.0, 500.0)).unwrap().drawing;
+        assert_eq!(drawing.matches("class=\"dot\"").count(), 2);
+        assert_eq!(report.to_csv().lines().count(), 2);
     }
 }

@@ -1,312 +1,311 @@
-//! The laboratory of speed, as it is shown: what the reader plays runs again and again, and
-//! something is measured in it, with its own settings or with others.
+//! The performance lab, which measures the user's own scenario.
 //!
-//! What can be asked is in `parameters`, who measures it in `measuring`.
+//! Depending on its parameters, it runs one of three experiments, each of which is also a CLI
+//! command: a [`benchmark`] (`bench`), a [`tuning`] search (`tune`) or a [`load`] test
+//! (`load-test`).
 
-mod measuring;
+pub mod benchmark;
+pub mod load;
 mod parameters;
-pub mod search;
+pub mod tuning;
 pub mod words;
 
-use crate::experiment::critical_path::Limit;
-use crate::experiment::metric::{Dial, Measure};
-use crate::experiment::statistics::Sample;
-use crate::performance::search::{Load, Tried};
+use std::ops::Range;
 
-pub use measuring::Measuring;
-pub(crate) use measuring::work;
-pub use parameters::{Asked, Experiment, WORTH_TRYING, What, experiment};
+use raftworks_sim::scenario::{Order, Step};
+use raftworks_sim::{Action, Run, Scenario, save};
+use raftworks_view::escape;
 
-use crate::experiment::charts::{Chart, SweepPoint, Unit, measured, sweep};
-use raftworks_view::fixed::cell;
+pub use parameters::{PerformanceGoal, PerformanceParameters};
 
-/// What came of an experiment so far.
-#[derive(Clone, PartialEq, Debug, Default)]
-pub struct Results {
-    /// How many runs are over.
-    pub over: usize,
-    /// Of how many, where that is known before.
-    pub of: Option<usize>,
-    /// Whether there is nothing left to measure.
-    pub is_over: bool,
-    found: Option<std::rc::Rc<Found>>,
-}
+use crate::experiment::charts::{Chart, ChartSize};
+use crate::experiment::csv::CsvWriter;
+use crate::experiment::metric::Metric;
+use crate::experiment::statistics::{Sample, percent_change};
+use crate::experiment::variant::{OverrideError, ScenarioVariant, SweepParameter, sweep};
+use crate::experiment::{
+    Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
+};
+use benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
+use load::{LoadReport, LoadTest};
+use tuning::{Tuning, TuningReport};
 
-/// What came of one.
+/// The seeds that each variant is run with.
+const SEEDS: Range<u64> = 0..100;
+/// The seeds of a load test, whose runs take much longer.
+const LOAD_SEEDS: Range<u64> = 0..3;
+/// The largest number of runs that is reasonable in a browser.
+const MAX_RUNS: u64 = 10_000;
+
+/// The experiment of the performance lab.
 #[derive(Clone, PartialEq, Debug)]
-enum Found {
-    /// Of some settings, in the same runs.
-    Each {
-        measure: Measure,
-        dials: Vec<Dial>,
-        names: Vec<String>,
-        samples: Vec<Sample>,
-        /// What holds the cluster back with the last of them.
-        limit: Option<Limit>,
-    },
-    /// Of settings that were tried one after the other.
-    Tuned {
-        measure: Measure,
-        tried: Vec<Tried>,
-        kept: Vec<String>,
-        /// As it stands, and with what was kept.
-        both: [Sample; 2],
-    },
-    /// Of more and more requests, and what holds the cluster back when there are too many.
-    Load(Vec<Load>, Option<Limit>),
+pub struct PerformanceLab {
+    /// The inputs.
+    pub parameters: PerformanceParameters,
+    /// The user's scenario, including their actions.
+    text: String,
+    /// A description of the lines that were added to make the scenario measurable.
+    additions: String,
+    /// The experiment to run, or an error message in the current language.
+    plan: Result<PerformancePlan, String>,
 }
 
-/// What is said of an outcome.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Said {
-    /// The answer.
-    pub headline: String,
-    /// What that means.
-    pub more: String,
-    /// What was tried, and what came of it.
-    pub tried: Vec<(String, String)>,
+#[derive(Clone, PartialEq, Debug)]
+enum PerformancePlan {
+    Benchmark(Benchmark),
+    Tuning(Tuning),
+    Load(LoadTest),
 }
 
-impl Results {
-    /// What is said of it; `None` as long as there is no answer.
-    pub fn said(&self) -> Option<Said> {
-        let found = &**self.found.as_ref()?;
-        let mut said = match found {
-            Found::Each {
-                measure,
-                dials,
-                names,
-                samples,
-                ..
-            } => each(*measure, !dials.is_empty(), names, samples),
-            Found::Tuned {
-                measure,
-                tried,
-                kept,
-                both: [before, after],
-            } => tuned(*measure, tried, !kept.is_empty(), before, after),
-            Found::Load(all, _) => bears(all, self.is_over),
-        };
-        if let Found::Each { limit, .. } | Found::Load(_, limit) = found
-            && let Some(limit) = limit
-        {
-            said.more = [&said.more, " ", &words::limit(limit)].concat();
-        }
-        Some(said)
+/// The report of the experiment that the performance lab ran.
+#[derive(Clone, PartialEq, Debug)]
+pub enum PerformanceReport {
+    /// The results of a [`Benchmark`].
+    Benchmark(BenchmarkReport),
+    /// The results of a [`Tuning`].
+    Tuning(TuningReport),
+    /// The results of a [`LoadTest`].
+    Load(LoadReport),
+}
+
+impl PerformanceLab {
+    /// Returns the reason why nothing is measured, if the parameters are invalid.
+    pub fn error(&self) -> Option<&str> {
+        self.plan.as_ref().err().map(String::as_str)
     }
 
-    /// The lines that make it better.
-    pub fn better(&self) -> Option<String> {
-        match &**self.found.as_ref()? {
-            Found::Tuned { kept, .. } if !kept.is_empty() => Some(kept.join("; ")),
-            _ => None,
+    /// Returns the measured scenario with some settings overridden.
+    pub fn scenario_with(&self, overrides: &str) -> Option<Scenario> {
+        let variant = ScenarioVariant::new(&self.text, overrides).ok()?;
+        Some(Scenario::clone(&variant.scenario))
+    }
+}
+
+impl Experiment for PerformanceLab {
+    type Report = PerformanceReport;
+
+    fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<PerformanceReport> {
+        match self.plan.as_ref().ok()? {
+            PerformancePlan::Benchmark(it) => it.evaluate(trials).map(PerformanceReport::Benchmark),
+            PerformancePlan::Tuning(it) => it.evaluate(trials).map(PerformanceReport::Tuning),
+            PerformancePlan::Load(it) => it.evaluate(trials).map(PerformanceReport::Load),
+        }
+    }
+}
+
+impl MeasuringLab for PerformanceLab {
+    type Parameters = PerformanceParameters;
+
+    const FILE_STEM: &str = "measured";
+
+    fn new(parameters: &PerformanceParameters, run: &Run) -> PerformanceLab {
+        let (text, additions) = measurable_scenario(run, parameters.goal);
+        PerformanceLab {
+            parameters: parameters.clone(),
+            plan: plan(&text, parameters),
+            text,
+            additions,
         }
     }
 
-    /// The evidence.
-    pub fn chart(&self, size: (f64, f64)) -> Option<Chart> {
+    fn question() -> &'static str {
+        words::measuring().question
+    }
+
+    fn summary(&self, report: Option<&PerformanceReport>) -> LabSummary {
         let words = words::measuring();
-        Some(match &**self.found.as_ref()? {
-            Found::Each {
-                measure,
-                dials,
-                names,
-                samples,
-                ..
-            } => {
-                let mut names: Vec<&str> = names.iter().map(String::as_str).collect();
-                if let Some(first) = names.first_mut().filter(|_| dials.is_empty()) {
-                    *first = words.as_it_stands;
-                }
-                measured(*measure, dials, &names, samples, size)
-            }
-            Found::Tuned {
-                measure,
-                kept,
-                both,
-                ..
-            } => {
-                let names = [words.as_it_stands, words.best];
-                // Where nothing is better, there is one curve.
-                let shown = if kept.is_empty() { 1 } else { 2 };
-                measured(*measure, &[], &names[..shown], &both[..shown], size)
-            }
-            Found::Load(all, _) => {
-                let point = |load: &Load| {
-                    let half = load.latency.quantile(0.5);
-                    SweepPoint {
-                        label: load.a_second.to_string(),
-                        value: half,
-                        between: (half, half),
-                        slow: Some(load.latency.quantile(0.99)),
-                    }
-                };
-                let points: Vec<SweepPoint> = all.iter().map(point).collect();
-                let (name, _) = words::measured(Measure::Latency);
-                let title = words::experiment()
-                    .by
-                    .with([&name, &words.requests_a_second]);
-                sweep(&title, &points, Unit::Ms, size)
-            }
-        })
-    }
-
-    /// The numbers, as comma-separated values: `low` and `high` are where the middle truly is,
-    /// with 95 % confidence.
-    pub fn table(&self) -> String {
-        let (measure, rows): (Measure, Vec<(String, &Sample)>) = match self.found.as_deref() {
-            None => return String::new(),
-            Some(Found::Each {
-                measure,
-                names,
-                samples,
-                ..
-            }) => (*measure, names.iter().cloned().zip(samples).collect()),
-            Some(Found::Tuned {
-                measure,
-                kept,
-                both: [before, after],
-                ..
-            }) => {
-                let rows = [(String::new(), before), (kept.join("; "), after)];
-                (*measure, rows.into())
-            }
-            Some(Found::Load(all, _)) => {
-                let rows = all.iter();
-                let rows = rows.map(|load| (load.a_second.to_string(), &load.latency));
-                (Measure::Latency, rows.collect())
-            }
+        let mut summary = match report {
+            Some(PerformanceReport::Benchmark(report)) => report.summary(),
+            Some(PerformanceReport::Tuning(report)) => report.summary(),
+            Some(PerformanceReport::Load(report)) => report.summary(),
+            None => LabSummary {
+                headline: words.question.to_owned(),
+                details: match self.parameters.goal {
+                    PerformanceGoal::MaxLoad => words.more_and_more.to_owned(),
+                    PerformanceGoal::Metric(_) => words.again_and_again.to_owned(),
+                },
+            },
         };
-        let mut text = String::from("settings,mean,p50,p90,p99,max,low,high\n");
-        for (name, sample) in rows {
-            text += &raftworks_view::escape::csv(&name);
-            let parts = [0.5, 0.9, 0.99, 1.0].map(|part| sample.quantile(part));
-            let (low, high) = sample.interval(measure.middle());
-            for value in [sample.mean()].into_iter().chain(parts).chain([low, high]) {
-                text.push(',');
-                text += &cell(value);
+        summary.details = [&summary.details, " ", &self.additions].concat();
+        summary
+    }
+
+    fn status(&self, report: Option<&PerformanceReport>, progress: TrialProgress) -> LabStatus {
+        let (words, is_finished) = (words::measuring(), progress.remaining() == 0);
+        let text = match &self.plan {
+            Ok(PerformancePlan::Benchmark(benchmark)) => {
+                let total = benchmark.variants.len() as u64 * SEEDS.end;
+                // The runs that remain once there is a report only look for the bottleneck.
+                let remaining = report.map_or(progress.remaining(), |_| 0);
+                words.runs.with([&total.saturating_sub(remaining), &total])
             }
-            text.push('\n');
+            // A search does not know in advance how many runs it needs.
+            _ if !is_finished => words.under_way.to_owned(),
+            _ => String::new(),
+        };
+        LabStatus { text, is_finished }
+    }
+
+    fn command(&self) -> String {
+        let (file, metric) = (
+            format!("{}.raft", Self::FILE_STEM),
+            self.parameters.goal.name(),
+        );
+        // A link can set the overrides, and the command is meant to be pasted into a terminal.
+        let option = |name: &str, value: &str| {
+            format!(" --{name} {}", escape::shell(&escape::terminal(value)))
+        };
+        let option_per_line = |name| {
+            self.parameters
+                .lines()
+                .map(|line| option(name, line))
+                .collect()
+        };
+        let (command, options): (&str, String) = match &self.plan {
+            Err(_) => return String::new(),
+            Ok(PerformancePlan::Load(_)) => {
+                return format!("raftworks load-test {file} --seeds {LOAD_SEEDS:?}");
+            }
+            Ok(PerformancePlan::Tuning(_)) => ("tune", option_per_line("try")),
+            Ok(PerformancePlan::Benchmark(it)) if it.is_comparison() => {
+                ("bench", option("compare", &self.parameters.overrides))
+            }
+            Ok(PerformancePlan::Benchmark(_)) => ("bench", option_per_line("sweep")),
+        };
+        format!("raftworks {command} {file} --metric {metric} --seeds {SEEDS:?}{options}")
+    }
+
+    fn scenario_text(&self) -> Option<&str> {
+        Some(&self.text)
+    }
+}
+
+impl PerformanceReport {
+    fn inner(&self) -> &dyn ExperimentReport {
+        match self {
+            PerformanceReport::Benchmark(report) => report,
+            PerformanceReport::Tuning(report) => report,
+            PerformanceReport::Load(report) => report,
         }
-        text
     }
 }
 
-/// What comes out in the middle, as a sentence.
-fn answer(measure: Measure, sample: &Sample) -> String {
-    let value = sample.value(measure.middle());
-    if value.is_nan() {
-        return words::measuring().nothing.to_owned();
+impl ExperimentReport for PerformanceReport {
+    fn chart(&self, size: ChartSize) -> Option<Chart> {
+        self.inner().chart(size)
     }
-    if value.is_infinite() {
-        return words::experiment().half_never.to_owned();
+
+    fn to_csv(&self) -> String {
+        self.inner().to_csv()
     }
-    words::answers(measure).with([&Unit::of(measure).say(value)])
 }
 
-fn each(measure: Measure, is_swept: bool, names: &[String], samples: &[Sample]) -> Said {
-    let words = words::measuring();
-    let of = |place: usize, more: String| Said {
-        headline: samples
-            .get(place)
-            .map(|it| answer(measure, it))
-            .unwrap_or_default(),
-        more,
-        tried: Vec::new(),
+/// Returns the text of the user's run, with a client or a crash added if the metric needs one,
+/// and a description of the additions.
+fn measurable_scenario(run: &Run, goal: PerformanceGoal) -> (String, String) {
+    let (mut scenario, words) = (save::with_actions(run), words::measuring());
+    // Expectations hold for the user's seed and settings only.
+    scenario.expectations.clear();
+    scenario.translations.clear();
+    let is_fault = |step: &Step| match &step.order {
+        Order::Act(action) | Order::Invite(action) => {
+            !action.is_request() && *action != Action::TakeOver
+        }
+        _ => false,
     };
-    if is_swept {
-        let value = |place: &usize| {
-            let value = samples[*place].value(measure.middle());
-            if measure.is_better_small() {
-                value
-            } else {
-                -value
-            }
-        };
-        let known = (0..samples.len()).filter(|place| !value(place).is_nan());
-        let best = known
-            .min_by(|a, b| value(a).total_cmp(&value(b)))
-            .unwrap_or(0);
-        return of(best, words.best_of.with([&names[best], &samples.len()]));
-    }
-    match samples {
-        [before, now] => {
-            let change = now.compare(before, measure.middle());
-            let percent = words::decimal((change.times - 1.0).abs() * 100.0, 0);
-            let more = match change.times {
-                _ if !change.is_clear() => words.same.to_owned(),
-                times if times < 1.0 => words.less.with([&percent]),
-                _ => words.more.with([&percent]),
-            };
-            of(1, more)
+    let (line, description) = match goal {
+        PerformanceGoal::Metric(metric)
+            if metric.needs_requests() && scenario.cluster.clients.is_empty() =>
+        {
+            ("client pause 20ms\n", words.adds_client)
         }
-        [sample] => {
-            let unit = Unit::of(measure);
-            let (low, high) = sample.interval(measure.middle());
-            let (low, high) = (unit.say(low), unit.say(high));
-            let mut more = words.again_and_again.to_owned();
-            if low != high {
-                more = [&more, " ", &words.sure.with([&low, &high])].concat();
-            }
-            of(0, more)
+        PerformanceGoal::Metric(Metric::Failover) if !scenario.steps.iter().any(is_fault) => {
+            ("when leader after 1s crash leader\n", words.adds_crash)
         }
-        _ => Said::default(),
-    }
+        _ => ("", ""),
+    };
+    (scenario.to_string() + line, description.to_owned())
 }
 
-fn tuned(
-    measure: Measure,
-    tried: &[Tried],
-    is_better: bool,
-    before: &Sample,
-    after: &Sample,
-) -> Said {
-    let words = words::measuring();
-    let percent = |times: f64| words::decimal((times - 1.0).abs() * 100.0, 0);
-    let headline = if is_better {
-        let times = after.value(measure.middle()) / before.value(measure.middle());
-        words.better.with([&percent(times)])
+/// Chooses and validates the experiment that the parameters describe.
+fn plan(text: &str, parameters: &PerformanceParameters) -> Result<PerformancePlan, String> {
+    let describe = |it: OverrideError| format!("{}: {}", it.overrides, words::problem(&it.error));
+    let variant = |overrides: &str| ScenarioVariant::new(text, overrides).map_err(describe);
+    let PerformanceGoal::Metric(metric) = parameters.goal else {
+        return Ok(PerformancePlan::Load(LoadTest {
+            scenario: variant("")?.scenario,
+            seeds: LOAD_SEEDS,
+            finds_bottleneck: true,
+        }));
+    };
+    let swept = sweep_parameters(parameters)?;
+    if parameters.tunes {
+        let tuning = Tuning::new(text, metric, swept, SEEDS);
+        return tuning.map(PerformancePlan::Tuning).map_err(describe);
+    }
+    let variants = match swept.len() {
+        0 if parameters.overrides.trim().is_empty() => vec![variant("")?],
+        0 => vec![variant("")?, variant(&parameters.overrides)?],
+        1 | 2 => sweep(text, &swept).map_err(describe)?,
+        _ => return Err(words::measuring().too_many_lists.to_owned()),
+    };
+    let bottlenecks = if swept.is_empty() {
+        BottleneckScope::Last
     } else {
-        words.nothing_better.to_owned()
+        BottleneckScope::None
     };
-    let tried = tried.iter().map(|it| {
-        let times = it.change.times;
-        let is_better = (times < 1.0) == measure.is_better_small();
-        let came = match () {
-            () if !it.change.is_clear() || percent(times) == "0" => words.unclear.to_owned(),
-            () if !times.is_finite() => words.worse.to_owned(),
-            () if it.is_kept => words.kept.with([&percent(times)]),
-            () if is_better => words.hardly.with([&percent(times)]),
-            () => words.worse_by.with([&percent(times)]),
-        };
-        (it.line.clone(), came)
-    });
-    Said {
-        headline,
-        more: words.how_tried.to_owned(),
-        tried: tried.collect(),
-    }
+    Ok(PerformancePlan::Benchmark(Benchmark {
+        metric,
+        variants,
+        swept,
+        seeds: SEEDS,
+        bottlenecks,
+    }))
 }
 
-fn bears(all: &[Load], is_over: bool) -> Said {
+/// Parses the overrides as lists of values. Either all lines have a list, or none has.
+fn sweep_parameters(parameters: &PerformanceParameters) -> Result<Vec<SweepParameter>, String> {
     let words = words::measuring();
-    let most = all.iter().rfind(|load| load.is_borne);
-    let most = most.map_or(0, |load| load.a_second);
-    let has_end = all.last().is_some_and(|load| !load.is_borne);
-    Said {
-        headline: if is_over {
-            words.bears.with([&most])
-        } else {
-            words.bears_so_far.with([&most])
-        },
-        more: match (is_over, has_end) {
-            (false, _) => words.more_and_more,
-            (true, true) => words.saturated,
-            (true, false) => words.not_tried,
-        }
-        .to_owned(),
-        tried: Vec::new(),
+    let swept: Vec<SweepParameter> = parameters
+        .lines()
+        .filter_map(SweepParameter::parse)
+        .collect();
+    if swept.len() < parameters.lines().count() && (parameters.tunes || !swept.is_empty()) {
+        return Err(words.no_list.to_owned());
     }
+    let counts = swept.iter().map(|parameter| parameter.values.len() as u64);
+    let variants = if parameters.tunes {
+        counts.sum()
+    } else {
+        counts.fold(1, u64::saturating_mul)
+    };
+    let runs = variants.saturating_mul(SEEDS.end);
+    if runs > MAX_RUNS {
+        return Err(words.too_many_runs.with([&runs, &MAX_RUNS]));
+    }
+    Ok(swept)
+}
+
+/// Writes a row of statistics for each sample. `low` and `high` bound the 95% confidence interval
+/// of the metric's main statistic.
+fn samples_to_csv<'a>(
+    metric: Metric,
+    rows: impl IntoIterator<Item = (String, &'a Sample)>,
+) -> String {
+    let mut csv = CsvWriter::with_header([
+        "settings", "mean", "p50", "p90", "p99", "max", "low", "high",
+    ]);
+    for (name, sample) in rows {
+        let [p50, p90, p99, max] = [0.5, 0.9, 0.99, 1.0].map(|fraction| sample.quantile(fraction));
+        let (low, high) = sample.confidence_interval(metric.statistic());
+        csv.labeled_row(&name, [sample.mean(), p50, p90, p99, max, low, high]);
+    }
+    csv.finish()
+}
+
+/// Formats the change that a ratio stands for, in whole percent.
+fn format_change(ratio: f64) -> String {
+    words::decimal(percent_change(ratio), 0)
 }
 
 #[cfg(test)]

@@ -1,97 +1,130 @@
-//! What the reader plays is measured, and compared with other settings.
+//! Tests of the performance lab as the playground uses it.
 
 use super::*;
+use crate::experiment::Runner;
 use crate::run_of;
-use crate::worker::{Measures, measure};
 
 const CLUSTER: &str = "servers 3\nuntil 2s\n";
+const LATENCY: PerformanceGoal = PerformanceGoal::Metric(Metric::Latency);
+const SIZE: ChartSize = (800.0, 500.0);
 
-fn experiment_of(text: &str, what: What, settings: &str, tunes: bool) -> Experiment {
-    let asked = Asked {
-        what,
-        settings: settings.to_owned(),
-        tunes,
+fn lab(text: &str, goal: PerformanceGoal, overrides: &str, tunes: bool) -> PerformanceLab {
+    let overrides = overrides.to_owned();
+    PerformanceLab::new(
+        &PerformanceParameters {
+            goal,
+            overrides,
+            tunes,
+        },
+        &run_of(text, 0),
+    )
+}
+
+fn run(lab: &PerformanceLab) -> (PerformanceReport, LabSummary) {
+    let mut runner = Runner::new(lab.clone().into());
+    assert!(!lab.status(None, runner.progress()).is_finished);
+    let report = runner.run_to_completion().report.clone().unwrap();
+    assert!(lab.status(Some(&report), runner.progress()).is_finished);
+    let summary = lab.summary(Some(&report));
+    (report, summary)
+}
+
+#[test]
+fn a_client_or_a_crash_is_added_if_the_metric_needs_one() {
+    let without_client = lab(CLUSTER, LATENCY, "", false);
+    assert!(without_client.additions.contains("client"));
+    let (_, summary) = run(&without_client);
+    assert!(
+        summary
+            .headline
+            .starts_with("Half of the answers come within")
+    );
+    assert!(
+        summary.details.contains("between clients and servers take"),
+        "{summary:?}"
+    );
+    let with_client = [CLUSTER, "client pause 30ms\n"].concat();
+    assert_eq!(lab(&with_client, LATENCY, "", false).additions, "");
+    let (_, summary) = run(&lab(
+        CLUSTER,
+        PerformanceGoal::Metric(Metric::Failover),
+        "",
+        false,
+    ));
+    assert!(summary.headline.contains("new leader within"));
+}
+
+#[test]
+fn overrides_are_compared_with_the_baseline() {
+    let lab = lab(CLUSTER, LATENCY, "latency 30ms", false);
+    let runner = Runner::new(lab.clone().into());
+    assert_eq!(lab.status(None, runner.progress()).text, "0 of 200 runs");
+    let (report, summary) = run(&lab);
+    assert_eq!(
+        lab.status(Some(&report), runner.progress()).text,
+        "200 of 200 runs"
+    );
+    assert!(
+        summary.details.contains("% more than with your"),
+        "{summary:?}"
+    );
+    assert_eq!(report.to_csv().lines().count(), 3);
+}
+
+#[test]
+fn lists_are_swept() {
+    let lab = lab(CLUSTER, LATENCY, "latency 30ms,2ms; disk 1ms,9ms", false);
+    let (report, summary) = run(&lab);
+    assert!(
+        summary
+            .details
+            .contains("latency 2ms; disk 1ms, the best of 4"),
+        "{summary:?}"
+    );
+    let drawing = report.chart(SIZE).unwrap().drawing;
+    assert_eq!(drawing.matches("<rect").count(), 4, "{drawing}");
+    assert!(
+        lab.command()
+            .ends_with("--sweep 'latency 30ms,2ms' --sweep 'disk 1ms,9ms'")
+    );
+}
+
+#[test]
+fn lists_are_tuned() {
+    let (report, summary) = run(&lab(
+        CLUSTER,
+        LATENCY,
+        "latency 30ms,2ms; disk 1ms,9ms",
+        true,
+    ));
+    assert!(summary.headline.contains("% better"), "{summary:?}");
+    let PerformanceReport::Tuning(report) = report else {
+        panic!("{report:?}");
     };
-    experiment(&run_of(text, 0), &asked)
-}
-
-fn results(experiment: &Experiment) -> Results {
-    let mut measuring = Measuring::default();
-    measure(&mut measuring, experiment);
-    let results = measuring.results();
-    assert!(results.is_over && results.over == results.of.unwrap_or(0));
-    results
+    assert_eq!(report.best_overrides().unwrap(), "latency 2ms");
+    assert_eq!(report.attempts[0].line, "latency 30ms");
+    assert!(report.describe(&report.attempts[0]).ends_with("worse"));
 }
 
 #[test]
-fn what_the_reader_plays_is_measured() {
-    let latency = What::Of(Measure::Latency);
-    let alone = experiment_of(CLUSTER, latency, "", false);
-    assert!(alone.added.contains("client"), "{}", alone.added);
-    let said = results(&alone).said().unwrap();
-    assert!(said.headline.starts_with("Half of the answers come within"));
-    assert!(
-        said.more.contains("between clients and servers take"),
-        "{said:?}"
-    );
-    // Whoever asks already is enough.
-    let asks = [CLUSTER, "client pause 30ms\n"].concat();
-    assert_eq!(experiment_of(&asks, latency, "", false).added, "");
-    let crash = What::Of(Measure::WithoutLeader);
-    let said = results(&experiment_of(CLUSTER, crash, "", false)).said();
-    assert!(said.unwrap().headline.contains("new leader within"));
-}
-
-#[test]
-fn other_settings_are_compared_swept_and_tuned() {
-    let of = |settings, tunes| experiment_of(CLUSTER, What::Of(Measure::Latency), settings, tunes);
-    let slower = results(&of("latency 30ms", false));
-    let said = slower.said().unwrap();
-    assert!(said.more.contains("% more than with your"), "{said:?}");
-    assert_eq!(slower.table().lines().count(), 3);
-    let lists = "latency 30ms,2ms; disk 1ms,9ms";
-    let swept = of(lists, false);
-    let results_of_all = results(&swept);
-    let said = results_of_all.said().unwrap();
-    assert!(
-        said.more.contains("latency 2ms; disk 1ms, the best of 4"),
-        "{said:?}"
-    );
-    let drawn = results_of_all.chart((800.0, 500.0)).unwrap().drawing;
-    assert_eq!(drawn.matches("<rect").count(), 4, "{drawn}");
-    let command = swept.command("mine.raft");
-    assert!(command.ends_with("--sweep 'latency 30ms,2ms' --sweep 'disk 1ms,9ms'"));
-    let tuned = results(&of(lists, true));
-    let said = tuned.said().unwrap();
-    assert!(said.headline.contains("% better"), "{said:?}");
-    assert_eq!(tuned.better().unwrap(), "latency 2ms");
-    assert!(
-        said.tried
-            .iter()
-            .any(|(line, came)| line == "latency 30ms" && came.ends_with("worse"))
-    );
-}
-
-#[test]
-fn the_load_that_it_bears_is_found() {
+fn a_load_test_finds_the_limit_of_a_slow_state_machine() {
     let text = "servers 3\nuntil 1s\ndisk 2ms\noption apply 5ms\n";
-    let found = results(&experiment_of(text, What::Load, "", false));
-    let said = found.said().unwrap();
-    assert!(said.more.contains("state machine"), "{said:?}");
-    // Each request takes 5 ms of the state machine.
-    let most: u64 = said
+    let (report, summary) = run(&lab(text, PerformanceGoal::MaxLoad, "", false));
+    assert!(summary.details.contains("state machine"), "{summary:?}");
+    // At 5 ms per request, the state machine handles at most 200 per second.
+    let rate = summary
         .headline
         .split(' ')
-        .find_map(|word| word.parse().ok())
-        .unwrap();
-    assert!((80..=200).contains(&most), "{said:?}");
-    assert!(found.chart((800.0, 500.0)).is_some());
+        .find_map(|word| word.parse::<u64>().ok());
+    assert!((80..=200).contains(&rate.unwrap()), "{summary:?}");
+    assert!(report.chart(SIZE).is_some());
 }
 
 #[test]
-fn what_cannot_be_measured_is_told_before_anything_starts() {
-    let many = ["latency 1ms", &",1ms".repeat(100)].concat();
-    for (settings, tunes, why) in [
+fn invalid_overrides_are_reported_and_nothing_is_measured() {
+    let too_many = ["latency 1ms", &",1ms".repeat(100)].concat();
+    let overflowing = "latency 1ms,2ms;".repeat(70);
+    for (overrides, tunes, reason) in [
         ("latncy 5ms", false, "latncy 5ms: "),
         ("latency 1ms,5", false, "latency 5: expected"),
         ("latency 1ms,5ms; disk 1ms", false, "a list in each line"),
@@ -101,19 +134,18 @@ fn what_cannot_be_measured_is_told_before_anything_starts() {
             false,
             "at most two lines",
         ),
-        (&many, false, "10100 runs"),
+        (&too_many, false, "10100 runs"),
+        (&overflowing, false, "expected at most 10000"),
     ] {
-        let experiment = experiment_of(CLUSTER, What::Of(Measure::Latency), settings, tunes);
-        let mistake = experiment.mistake().unwrap();
-        assert!(mistake.contains(why), "{mistake}");
-        let mut measuring = Measuring::default();
-        measuring.want(&experiment);
-        assert_eq!(measuring.next(1), None);
+        let lab = lab(CLUSTER, LATENCY, overrides, tunes);
+        let error = lab.error().unwrap();
+        assert!(error.contains(reason), "{error}");
+        assert_eq!(Runner::new(lab.into()).next_batch(1), None);
     }
-    let quoted = experiment_of(CLUSTER, What::Of(Measure::Latency), "title \"it's\"", false);
-    assert!(
-        quoted
-            .command("mine.raft")
-            .ends_with("--compare 'title \"it'\\''s\"'")
-    );
+}
+
+#[test]
+fn the_command_quotes_overrides_for_the_shell() {
+    let lab = lab(CLUSTER, LATENCY, "title \"it's\"", false);
+    assert!(lab.command().ends_with("--compare 'title \"it'\\''s\"'"));
 }

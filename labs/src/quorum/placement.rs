@@ -50,7 +50,7 @@ pub(crate) fn middle(span: Span) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::experiment::metric::Measure;
+    use crate::experiment::metric::Metric;
     use raftworks_sim::Scenario;
     use std::sync::Arc;
 
@@ -89,7 +89,7 @@ mod tests {
             let others = others.map(|id| format!("server {id} campaign off\n"));
             let text = format!("{SITES}{}client pause 20ms\n", others.collect::<String>());
             let scenario = Arc::new(Scenario::parse(&text).unwrap());
-            let mut waited = Measure::Latency.of_run(&scenario, 1);
+            let mut waited = Metric::Latency.measure(&scenario, 1);
             waited.sort_by(f64::total_cmp);
             let half = waited[waited.len() / 2];
             assert!((half - takes - 4.0).abs() < 2.0, "{leads}: {half}");

@@ -8,7 +8,7 @@ use raftworks_sim::{
 };
 
 use super::{LONG_US, THREATS, is_followed, protect};
-use crate::experiment::outage::{serves, watch};
+use crate::experiment::outage::{can_commit, run_to_end};
 
 /// Something that an operator can be told at once.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -101,12 +101,12 @@ struct Raised {
 
 fn raised(scenario: &Arc<Scenario>, seed: u64) -> Raised {
     let (mut raised, mut led_at) = (Raised::default(), 0);
-    watch(scenario, seed, |world| {
+    run_to_end(scenario, seed, |world| {
         let now = world.now().0;
         if world.last_event().is_some_and(attacks) {
             raised.began_at.get_or_insert(now);
         }
-        if serves(world) && is_followed(world) {
+        if can_commit(world) && is_followed(world) {
             led_at = now;
         }
         if let Some(alarm) = alarm_in(world, now - led_at) {

@@ -21,7 +21,7 @@ use std::sync::Arc;
 use raftworks_sim::scenario::ParseError;
 use raftworks_sim::{Digest, Host, Proof, Property, Protection, Scenario, Setting, Time, World};
 
-use crate::experiment::outage::{serves, watch};
+use crate::experiment::outage::{can_commit, run_to_end};
 
 /// A cluster that is without a leader for longer than this, in microseconds, is kept from
 /// having one: an election takes a third of it.
@@ -224,13 +224,13 @@ pub fn try_out_from(scenario: &Arc<Scenario>, seed: u64, begins: Time) -> Trial 
     let (mut led_at, mut longest_us) = (begins.0, 0);
     let mut attacked_at = None;
     let mut signs = [None; 4];
-    let world = watch(scenario, seed, |world| {
+    let world = run_to_end(scenario, seed, |world| {
         let now = world.now();
         longest_us = longest_us.max(now.0.saturating_sub(led_at));
         if world.last_event().is_some_and(alarms::attacks) {
             attacked_at.get_or_insert(now);
         }
-        let works = serves(world) && is_followed(world);
+        let works = can_commit(world) && is_followed(world);
         if works {
             led_at = now.0.max(begins.0);
         }

@@ -1,67 +1,82 @@
-//! Other programs beside the page, each on a core of its own, which do jobs.
+//! Both ends of the connection to Web Workers (`static/worker.js`).
+//!
+//! Messages are the enums of [`raftworks_labs::worker`], converted to JavaScript values.
 
-use js_sys::Reflect;
-use wasm_bindgen::JsValue;
+use js_sys::{Function, Reflect};
+use raftworks_labs::worker::{self, WorkerRequest, WorkerResponse};
+use serde::Serialize;
+use serde_wasm_bindgen::{Serializer, from_value};
+use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageEvent, Worker, WorkerOptions};
 use yew::Callback;
 
 use super::{Listener, window};
 
-/// The most programs that are started, however many cores there are: each takes memory.
-const MOST: u32 = 8;
+/// The limit on workers, each of which needs its own memory.
+const MAX_WORKERS: usize = 8;
 
-/// They end when this is dropped.
-pub struct Workers(Vec<(Worker, Listener, Listener)>);
+/// A set of workers, which are terminated when it is dropped.
+pub struct WorkerPool(Vec<(Worker, [Listener; 2])>);
 
-impl Drop for Workers {
+impl WorkerPool {
+    /// Starts a worker for each CPU core but one, or none if the browser has no workers.
+    /// `on_response` receives each response with the index of its worker.
+    pub fn start(on_response: &Callback<(usize, WorkerResponse)>) -> WorkerPool {
+        let cores = window().map_or(1.0, |window| window.navigator().hardware_concurrency());
+        let count = (cores as usize).saturating_sub(1).clamp(1, MAX_WORKERS);
+        let workers = (0..count).map_while(|index| {
+            let options = WorkerOptions::new();
+            Reflect::set(&options, &"type".into(), &"module".into()).ok()?;
+            let worker = Worker::new_with_options("worker.js", &options).ok()?;
+            // An `error` event has no data, and so counts as a failure.
+            let listeners = ["message", "error"].map(|name| {
+                let on_response = on_response.clone();
+                Listener::new(&worker, name, move |event| {
+                    let message = event.dyn_ref::<MessageEvent>();
+                    let response = message.and_then(|message| from_value(message.data()).ok());
+                    on_response.emit((index, response.unwrap_or(WorkerResponse::Failed)));
+                })
+            });
+            Some((worker, listeners))
+        });
+        WorkerPool(workers.collect())
+    }
+
+    /// Returns the number of workers.
+    pub fn size(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Sends a request to a worker. If that fails, there is no response, as if the worker had died.
+    pub fn send(&self, index: usize, request: &WorkerRequest) {
+        if let Some((worker, _)) = self.0.get(index) {
+            let _ = worker.post_message(&to_js(request));
+        }
+    }
+}
+
+impl Drop for WorkerPool {
     fn drop(&mut self) {
-        for (worker, ..) in &self.0 {
+        for (worker, _) in &self.0 {
             worker.terminate();
         }
     }
 }
 
-impl Workers {
-    /// Starts one for each core but one. Each gets the order that is made for its number, and
-    /// whatever it says is told, with that number. One that cannot work says `nothing`.
-    pub fn start(order: impl Fn(u32) -> String, told: &Callback<(u32, String)>) -> Workers {
-        let cores = window().map_or(1.0, |window| window.navigator().hardware_concurrency());
-        let count = (cores as u32).saturating_sub(1).clamp(1, MOST);
-        let workers = (0..count).map_while(|number| {
-            let options = WorkerOptions::new();
-            Reflect::set(&options, &"type".into(), &"module".into()).ok()?;
-            let worker = Worker::new_with_options("worker.js", &options).ok()?;
-            let news = {
-                let told = told.clone();
-                Listener::new(&worker, "message", move |event| {
-                    let data = wasm_bindgen::JsCast::dyn_ref::<MessageEvent>(event);
-                    if let Some(text) = data.and_then(|event| event.data().as_string()) {
-                        told.emit((number, text));
-                    }
-                })
-            };
-            let failed = {
-                let told = told.clone();
-                Listener::new(&worker, "error", move |_| {
-                    told.emit((number, "nothing".to_owned()));
-                })
-            };
-            worker.post_message(&JsValue::from(order(number))).ok()?;
-            Some((worker, news, failed))
-        });
-        Workers(workers.collect())
+/// Performs a request inside a worker, and passes each response to `post_message`.
+pub fn serve_request(request: JsValue, post_message: &Function) {
+    let mut respond = |response: WorkerResponse| {
+        let _ = post_message.call1(&JsValue::NULL, &to_js(&response));
+    };
+    match from_value(request) {
+        Ok(request) => worker::handle(&request, &mut respond),
+        Err(_) => respond(WorkerResponse::Failed),
     }
+}
 
-    /// Gives one of them another order, once it is done with the last one.
-    pub fn give(&self, number: u32, order: &str) {
-        if let Some((worker, ..)) = self.0.get(number as usize) {
-            // One that cannot hear it does not answer, as one that is gone.
-            let _ = worker.post_message(&JsValue::from(order));
-        }
-    }
-
-    /// How many there are.
-    pub fn count(&self) -> usize {
-        self.0.len()
-    }
+/// Converts a message, or returns `null`, which the receiver treats as a failure.
+fn to_js(message: &impl Serialize) -> JsValue {
+    // A JavaScript number cannot hold every `u64` seed.
+    let serializer = Serializer::new().serialize_large_number_types_as_bigints(true);
+    message.serialize(&serializer).unwrap_or(JsValue::NULL)
 }

@@ -1,221 +1,141 @@
-//! Measures beside the page, by workers, and in the page itself, between frames, as long as none
-//! of them has answered: they take a moment to start, and some browsers have none.
+//! The page that all measuring labs share: caption, form, buttons and chart.
 
-use std::cell::RefCell;
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use raftworks_labs::experiment;
-use raftworks_labs::experiment::charts::Chart;
-use raftworks_labs::experiment::portions::Measures;
-use raftworks_labs::worker::work;
-use raftworks_view::words;
+use raftworks_labs::LabParameters;
+use raftworks_labs::experiment::charts::ChartSize;
+use raftworks_labs::experiment::{Evaluation, ExperimentReport, MeasuringLab, words};
+use raftworks_view::words::{language, player};
 use web_sys::Element;
 use yew::prelude::*;
 
+use super::save::SaveMenu;
+use super::scheduler::use_experiment;
 use super::{Notice, questions};
-use crate::browser::{Turns, Workers, now_ms};
+use crate::player::{Pace, Player};
 use crate::ui::words::headline;
-use crate::ui::{Ui, use_size};
+use crate::ui::{Ui, use_size, use_view};
 
-/// How many runs a worker measures at a time.
-const PORTION: usize = 20;
-/// How long the page itself measures before it draws again, in milliseconds.
-const TURN_MS: f64 = 10.0;
-/// How long the page waits until it tells how far it is, in milliseconds.
-const TELL_MS: i32 = 50;
+/// The parts of the page that are specific to one lab.
+pub(super) trait LabControls: MeasuringLab + Sized {
+    /// The `data-part` attribute of the form's section.
+    const DATA_PART: &str;
+    /// The URL of the page in the book that explains the lab.
+    const BOOK_PAGE: &str;
 
-struct Crew<M: Measures> {
-    measuring: RefCell<M>,
-    workers: RefCell<Option<Workers>>,
-    /// The workers that have answered, and are not gone.
-    able: RefCell<BTreeSet<u32>>,
-    /// Those of them that have nothing to do.
-    idle: RefCell<BTreeSet<u32>>,
-    /// When the page measures itself.
-    own: Turns,
-    /// When it tells how far it is.
-    due: Turns,
-    tell: UseStateSetter<Rc<M::Results>>,
-}
+    /// Renders the inputs, and any results that are not in the chart.
+    fn form(&self, ui: &Ui, report: Option<&Self::Report>) -> Html;
 
-impl<M: Measures + 'static> Crew<M> {
-    fn begin(self: &Rc<Self>, asked: &M::Asked) {
-        self.measuring.borrow_mut().want(asked);
-        if self.workers.borrow().is_none() {
-            let weak = Rc::downgrade(self);
-            let told = Callback::from(move |(worker, text): (u32, String)| {
-                if let Some(crew) = weak.upgrade() {
-                    crew.hear(worker, &text);
-                }
-            });
-            let order = |_| self.order().unwrap_or_default();
-            let workers = Workers::start(order, &told);
-            *self.workers.borrow_mut() = Some(workers);
-        }
-        for worker in self.idle.take() {
-            self.give(worker);
-        }
-        self.tell();
-        self.measure();
+    /// Renders the buttons that precede the Save menu.
+    fn buttons(self: &Rc<Self>, _ui: &Ui, _report: Option<&Self::Report>) -> Html {
+        Html::default()
     }
 
-    /// What is known stays, and nobody measures any more.
-    fn end(&self) {
-        self.workers.take();
-        self.able.take();
-        self.idle.take();
-        self.own.cancel();
-    }
-
-    fn order(&self) -> Option<String> {
-        self.measuring.borrow_mut().next(PORTION)
-    }
-
-    fn give(&self, worker: u32) {
-        match (self.order(), &*self.workers.borrow()) {
-            (Some(order), Some(workers)) => workers.give(worker, &order),
-            _ => drop(self.idle.borrow_mut().insert(worker)),
-        }
-    }
-
-    fn hear(self: &Rc<Self>, worker: u32, text: &str) {
-        if self.measuring.borrow_mut().hear(text) {
-            self.able.borrow_mut().insert(worker);
-            self.give(worker);
-        } else {
-            self.able.borrow_mut().remove(&worker);
-            self.measure();
-        }
-        self.tell();
-    }
-
-    /// Measures in the page itself for a moment, if nobody else does.
-    fn measure(self: &Rc<Self>) {
-        let weak = Rc::downgrade(self);
-        self.own.next(0, move || {
-            let Some(crew) = weak.upgrade().filter(|it| it.able.borrow().is_empty()) else {
-                return;
-            };
-            let (started, mut goes_on) = (now_ms(), true);
-            while goes_on && now_ms() - started < TURN_MS {
-                let order = crew.measuring.borrow_mut().next(1);
-                goes_on = order.is_some();
-                if let Some(order) = order {
-                    work(&order, &|answer| {
-                        crew.measuring.borrow_mut().hear(answer);
-                    });
-                }
-            }
-            crew.tell();
-            if goes_on {
-                crew.measure();
-            }
-        });
-    }
-
-    fn tell(self: &Rc<Self>) {
-        let weak = Rc::downgrade(self);
-        self.due.next(TELL_MS, move || {
-            if let Some(crew) = weak.upgrade() {
-                let results = crew.measuring.borrow().results();
-                crew.tell.set(Rc::new(results));
-            }
-        });
+    /// Renders interactive elements on top of the chart.
+    fn overlay(_ui: &Ui, _evaluation: &Rc<Evaluation<Self>>, _size: ChartSize) -> Html {
+        Html::default()
     }
 }
 
-/// What came of an experiment so far, and what ends it, or lets it go on. Whoever leaves ends it,
-/// too.
-#[hook]
-pub(super) fn use_results<M>(asked: &M::Asked) -> (Rc<M::Results>, Callback<MouseEvent>, bool)
+/// Runs a lab's experiment and shows the results as they arrive.
+#[component]
+pub(super) fn ExperimentPage<L>(ui: &Ui) -> Html
 where
-    M: Measures + 'static,
-    M::Asked: Clone + PartialEq + 'static,
-    M::Results: Default + 'static,
+    L: LabControls,
 {
-    let results = use_state(|| Rc::new(M::Results::default()));
-    // Whoever asks something else wants to know it.
-    let ended = use_state(|| None::<M::Asked>);
-    let crew = use_memo((), |()| Crew::<M> {
-        measuring: RefCell::default(),
-        workers: RefCell::default(),
-        able: RefCell::default(),
-        idle: RefCell::default(),
-        own: Turns::default(),
-        due: Turns::default(),
-        tell: results.setter(),
+    // The cluster is hidden while the lab is open.
+    use_effect_with(ui.player.clone(), Player::pause);
+    let parameters = L::Parameters::of(&ui.page);
+    let lab = use_view(&ui.player, Pace::Calm, parameters, |parameters, run, _| {
+        L::new(parameters, run)
     });
-    let is_ended = ended.as_ref() == Some(asked);
-    use_effect_with((asked.clone(), is_ended), move |(asked, is_ended)| {
-        if *is_ended {
-            crew.end();
-        } else {
-            crew.begin(asked);
-        }
+    // Stopping applies to one experiment, so changing the parameters starts measuring again.
+    let stopped = use_state(|| None::<Rc<L>>);
+    let is_stopped = stopped.as_ref() == Some(&lab);
+    let (latest, progress) = use_experiment(&lab, is_stopped);
+    let evaluation = use_last_non_empty(latest);
+    let (chart, size) = use_chart(&evaluation);
+    let summary = use_memo((Rc::clone(&evaluation), language()), |(evaluation, _)| {
+        evaluation.experiment.summary(evaluation.report.as_ref())
     });
-    let asked = asked.clone();
-    let turn = Callback::from(move |_: MouseEvent| {
-        ended.set((!is_ended).then(|| asked.clone()));
-    });
-    (Rc::clone(&results), turn, is_ended)
-}
 
-/// What is asked, and what came out so far.
-pub(super) struct Answer<'a> {
-    pub(super) question: &'static str,
-    /// How far it is.
-    pub(super) far: String,
-    pub(super) is_over: bool,
-    pub(super) headline: &'a str,
-    pub(super) more: String,
-}
-
-/// The words of a room that measures, with a button that ends it, or lets it go on, as long as it
-/// is not over.
-pub(super) fn told(
-    ui: &Ui,
-    answer: Answer<'_>,
-    (turn, is_ended): (Callback<MouseEvent>, bool),
-) -> Html {
-    let words = experiment::words::experiment();
-    let label = if is_ended { words.go_on } else { words.stop };
+    let (words, report) = (words::experiment(), evaluation.report.as_ref());
+    let status = lab.status(report, progress);
+    let toggle_stopped = {
+        let lab = Rc::clone(&lab);
+        Callback::from(move |_: MouseEvent| stopped.set((!is_stopped).then(|| Rc::clone(&lab))))
+    };
     html! {
-        <section class="words" aria-label={words::player().words}>
-            <div class="where">
-                { questions(ui, answer.question) }
-                <span>{ answer.far }</span>
-                if !answer.is_over {
-                    <button type="button" class="plain" data-does="stop" onclick={turn}>{ label }</button>
-                }
-            </div>
-            <div class="sentence" data-part="sentence" aria-live="polite" aria-busy={(!answer.is_over).to_string()}>
-                { headline(answer.headline) }
-                <p class="more">{ answer.more }</p>
-            </div>
-            <Notice ..ui.clone() />
-        </section>
+        <>
+            <section class="words" aria-label={player().words}>
+                <div class="where">
+                    { questions(ui, L::question()) }
+                    <span>{ status.text }</span>
+                    if !status.is_finished {
+                        <button type="button" class="plain" data-does="stop" onclick={toggle_stopped}>{ if is_stopped { words.go_on } else { words.stop } }</button>
+                    }
+                </div>
+                <div class="sentence" data-part="sentence" aria-live="polite" aria-busy={(!status.is_finished).to_string()}>
+                    { headline(&summary.headline) }
+                    <p class="more">{ &summary.details }</p>
+                </div>
+                <Notice ..ui.clone() />
+            </section>
+            <section class="facts lab" data-part={L::DATA_PART}>
+                { lab.form(ui, report) }
+                <div class="do">
+                    { lab.buttons(ui, report) }
+                    if report.is_some() {
+                        <SaveMenu<L> command={lab.command()} evaluation={Rc::clone(&evaluation)} />
+                    }
+                    <a class="plain" href={L::BOOK_PAGE} target="_blank" rel="noopener">{ words.how }</a>
+                </div>
+            </section>
+            <section class="picture">
+                <svg class="chart" ref={chart} role="img" aria-label={summary.headline.clone()} />
+                { L::overlay(ui, &evaluation, size) }
+            </section>
+        </>
     }
 }
 
-/// Draws a chart of what came out, as large as there is room for it.
+/// Returns `latest`, or the previous evaluation while the report of `latest` is empty.
 #[hook]
-pub(super) fn use_chart<R>(
-    results: &Rc<R>,
-    chart: fn(&R, (f64, f64)) -> Option<Chart>,
-) -> (NodeRef, (f64, f64))
+fn use_last_non_empty<L>(latest: Rc<Evaluation<L>>) -> Rc<Evaluation<L>>
 where
-    R: PartialEq + 'static,
+    L: MeasuringLab,
 {
-    let place = use_node_ref();
-    let size = use_size(&place);
-    let drawing = place.clone();
-    let shown = (Rc::clone(results), size, words::language());
-    use_effect_with(shown, move |(results, size, _)| {
-        if let Some(drawing) = drawing.cast::<Element>() {
-            let chart = chart(results, *size);
-            drawing.set_inner_html(&chart.map_or(String::new(), |chart| chart.drawing));
-        }
-    });
-    (place, size)
+    let shown = use_mut_ref(|| Rc::clone(&latest));
+    if !latest
+        .report
+        .as_ref()
+        .is_some_and(ExperimentReport::is_empty)
+    {
+        shown.replace(latest);
+    }
+    Rc::clone(&shown.borrow())
+}
+
+/// Draws the chart into an `<svg>` element. Returns the reference to attach to it, and its size.
+#[hook]
+fn use_chart<L>(evaluation: &Rc<Evaluation<L>>) -> (NodeRef, ChartSize)
+where
+    L: MeasuringLab,
+{
+    let node = use_node_ref();
+    let size = use_size(&node);
+    let svg = node.clone();
+    use_effect_with(
+        (Rc::clone(evaluation), size, language()),
+        move |(evaluation, size, _)| {
+            if let Some(svg) = svg.cast::<Element>() {
+                let chart = evaluation
+                    .report
+                    .as_ref()
+                    .and_then(|report| report.chart(*size));
+                svg.set_inner_html(&chart.map_or(String::new(), |chart| chart.drawing));
+            }
+        },
+    );
+    (node, size)
 }

@@ -1,21 +1,18 @@
 //! The pages of the labs. All of this is in the lazily loaded module.
 
 pub(crate) mod crdt;
-mod elections;
 mod experiment;
-mod figure16;
-mod performance;
+mod measuring;
 mod proof;
 pub(crate) mod quorum;
 mod save;
+mod scheduler;
 mod security;
-mod timeouts;
 
-use raftworks_labs::failover;
-use raftworks_labs::recall;
-use raftworks_sim::Action;
+use raftworks_labs::security::view::Tested;
+use raftworks_labs::{LabParameters, recall};
 use raftworks_view::command::Command;
-use raftworks_view::page::{Change, Room};
+use raftworks_view::page::Change;
 use raftworks_view::words;
 use yew::prelude::*;
 
@@ -27,13 +24,10 @@ use crate::ui::{Ui, use_view};
 
 /// Renders the open lab, which must be one that replaces the cluster view.
 pub(crate) fn page(ui: &Ui) -> Html {
-    match ui.page.room.key() {
-        "speed" => performance::room(ui),
-        "timeouts" => timeouts::room(ui),
-        "figure-16" => figure16::room(ui),
-        "worlds" => crdt::room(ui),
-        "threats" => security::room(ui),
-        _ => elections::room(ui),
+    match ui.page.room {
+        raftworks_labs::crdt::ROOM => crdt::room(ui),
+        Tested::ROOM => security::room(ui),
+        _ => measuring::page(ui),
     }
 }
 
@@ -42,14 +36,6 @@ fn questions(ui: &Ui, question: &'static str) -> Html {
     let all = ui.player.with(|run, _| raftworks_labs::menu(run.world()));
     let summary = html! { <><b>{ question }</b>{ icon(Icon::Down) }</> };
     menu(ui, "questions", question, summary, &all)
-}
-
-/// Lets the reader's cluster wait as it was measured, and says so.
-fn adopt_timeouts(ui: &Ui, actions: Vec<Action>) {
-    ui.run.emit(Command::Page(Change::Room(Room::Explore)));
-    ui.run.emit(Command::Act(actions));
-    ui.player
-        .notify(|| failover::words::elections().in_use.to_owned());
 }
 
 /// What the reader should be told: a link that was refused, or an action. What a link asks that

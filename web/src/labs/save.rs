@@ -1,71 +1,58 @@
-//! What was measured is taken along: as a chart, as numbers, and as the command that repeats it.
+//! The Save menu of a measuring lab, which exports the chart, the numbers, the scenario or the
+//! equivalent CLI command.
 
 use std::rc::Rc;
 
-use raftworks_labs::experiment;
-use raftworks_labs::experiment::charts::Chart;
+use raftworks_labs::experiment::charts::ChartSize;
+use raftworks_labs::experiment::{Evaluation, ExperimentReport, MeasuringLab, words};
 use yew::prelude::*;
 
 use crate::browser;
 
-/// How large a saved chart is, in CSS pixels.
-pub(super) const SAVED: (f64, f64) = (960.0, 600.0);
+const EXPORT_SIZE: ChartSize = (960.0, 600.0);
 
-/// What was measured.
-pub(super) trait Saved {
-    /// As a chart.
-    fn chart(&self) -> Option<Chart>;
-    /// As comma-separated values.
-    fn table(&self) -> String;
-    /// The scenario in which it was measured, where that is the reader's own.
-    fn scenario(&self) -> Option<String> {
-        None
-    }
+#[derive(Properties, PartialEq)]
+pub(super) struct SaveMenuProps<L: MeasuringLab> {
+    /// The CLI command that repeats the experiment.
+    pub(super) command: String,
+    pub(super) evaluation: Rc<Evaluation<L>>,
 }
 
-#[derive(Properties)]
-pub(super) struct SaveProps {
-    /// What files are called.
-    pub(super) name: &'static str,
-    /// The command that measures the same.
-    pub(super) again: String,
-    pub(super) made: Rc<dyn Saved>,
-}
+/// Produces the content of a file from the results and the command.
+type Export<L> = fn(&Evaluation<L>, &str) -> Option<String>;
 
-impl PartialEq for SaveProps {
-    fn eq(&self, other: &SaveProps) -> bool {
-        self.again == other.again
-            && std::ptr::addr_eq(&raw const *self.made, &raw const *other.made)
-    }
-}
-
-/// Takes what came out along.
 #[component]
-pub(super) fn Save(props: &SaveProps) -> Html {
-    let words = experiment::words::experiment();
-    let shown = use_state_eq(|| None::<String>);
-    let SaveProps { name, again, made } = props;
-    let save = |does: &'static str, label: &'static str, save: Callback<()>| {
-        let onclick = Callback::from(move |_: MouseEvent| {
-            browser::close_menus(None);
-            save.emit(());
-        });
-        html! { <button type="button" data-does={does} {onclick}>{ label }</button> }
-    };
-    let file = |kind: &'static str, content: &'static str, text: fn(&dyn Saved, &str) -> String| {
-        let (made, again, name) = (Rc::clone(made), again.clone(), format!("{name}.{kind}"));
-        Callback::from(move |()| browser::save_text(&name, content, &text(&*made, &again)))
-    };
-    let chart = |made: &dyn Saved, again: &str| {
-        made.chart()
-            .map_or(String::new(), |chart| chart.to_svg(again))
-    };
-    let copy = {
-        let (shown, again) = (shown.setter(), again.clone());
+pub(super) fn SaveMenu<L>(props: &SaveMenuProps<L>) -> Html
+where
+    L: MeasuringLab,
+{
+    let words = words::experiment();
+    let SaveMenuProps {
+        command,
+        evaluation,
+    } = props;
+    let copied = use_state_eq(|| None::<String>);
+    let download = |extension: &str, mime_type: &'static str, export: Export<L>| {
+        let (evaluation, command) = (Rc::clone(evaluation), command.clone());
+        let name = format!("{}.{extension}", L::FILE_STEM);
         Callback::from(move |()| {
-            // Where nothing can be copied, it can still be read.
-            browser::copy(&again, |_| ());
-            shown.set(Some(again.clone()));
+            browser::save_text(
+                &name,
+                mime_type,
+                &export(&evaluation, &command).unwrap_or_default(),
+            );
+        })
+    };
+    let svg: Export<L> =
+        |it, command| Some(it.report.as_ref()?.chart(EXPORT_SIZE)?.to_svg(command));
+    let csv: Export<L> = |it, _| Some(it.report.as_ref()?.to_csv());
+    let scenario: Export<L> = |it, _| it.experiment.scenario_text().map(str::to_owned);
+    let copy = {
+        let (copied, command) = (copied.setter(), command.clone());
+        Callback::from(move |()| {
+            // The command is also shown, in case the clipboard is unavailable.
+            browser::copy(&command, |_| ());
+            copied.set(Some(command.clone()));
         })
     };
     html! {
@@ -73,17 +60,25 @@ pub(super) fn Save(props: &SaveProps) -> Html {
             <details class="menu up" data-menu="save-chart">
                 <summary class="plain">{ words.save }</summary>
                 <div class="verbs">
-                    { save("save-svg", words.save_chart, file("svg", "image/svg+xml", chart)) }
-                    { save("save-csv", words.save_table, file("csv", "text/csv", |made, _| made.table())) }
-                    if made.scenario().is_some() {
-                        { save("save-scenario", words.save_scenario, file("raft", "text/plain", |made, _| made.scenario().unwrap_or_default())) }
+                    { menu_item("save-svg", words.save_chart, download("svg", "image/svg+xml", svg)) }
+                    { menu_item("save-csv", words.save_table, download("csv", "text/csv", csv)) }
+                    if evaluation.experiment.scenario_text().is_some() {
+                        { menu_item("save-scenario", words.save_scenario, download("raft", "text/plain", scenario)) }
                     }
-                    { save("copy-command", words.copy_command, copy) }
+                    { menu_item("copy-command", words.copy_command, copy) }
                 </div>
             </details>
-            if let Some(command) = shown.as_ref().filter(|shown| *shown == again) {
+            if copied.as_ref() == Some(command) {
                 <code class="again" role="status">{ command }</code>
             }
         </>
     }
+}
+
+fn menu_item(id: &'static str, label: &'static str, on_select: Callback<()>) -> Html {
+    let onclick = Callback::from(move |_: MouseEvent| {
+        browser::close_menus(None);
+        on_select.emit(());
+    });
+    html! { <button type="button" data-does={id} {onclick}>{ label }</button> }
 }

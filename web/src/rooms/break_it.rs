@@ -6,11 +6,12 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use raftworks_labs::worker::{WorkerRequest, WorkerResponse};
 use raftworks_sim::scenario::Order;
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
 use raftworks_view::broken::{Broken, broken, failure_without};
 use raftworks_view::command::Command;
-use raftworks_view::job::{self, News};
+use raftworks_view::job::{CounterexampleProgress, CounterexampleQuery};
 use raftworks_view::link::Source;
 use raftworks_view::rules::{example, rules};
 use raftworks_view::scenarios::chapter;
@@ -19,7 +20,7 @@ use raftworks_view::{told, words};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::browser::{self, Workers};
+use crate::browser::{self, WorkerPool};
 use crate::player::{Pace, Player};
 use crate::rooms::failure::tell_failure;
 use crate::rooms::learn;
@@ -270,7 +271,7 @@ enum Search {
     /// It goes on.
     Works {
         /// They end with it.
-        _workers: Workers,
+        _workers: WorkerPool,
         /// What each of them has tried, or nothing when it has given up.
         tried: Vec<Option<u64>>,
     },
@@ -282,15 +283,15 @@ enum Search {
 
 impl Search {
     /// What a worker says. The text of what it found, if it did.
-    fn hear(&mut self, worker: u32, news: News) -> Option<String> {
+    fn hear(&mut self, worker: usize, news: CounterexampleProgress) -> Option<String> {
         let Search::Works { tried, .. } = self else {
             return None;
         };
-        let place = tried.get_mut(worker as usize)?;
+        let place = tried.get_mut(worker)?;
         match news {
-            News::Tried(count) => *place = Some(count),
-            News::Nothing => *place = None,
-            News::Found(text) => return Some(text),
+            CounterexampleProgress::Running(count) => *place = Some(count),
+            CounterexampleProgress::NotFound => *place = None,
+            CounterexampleProgress::Found(text) => return Some(text),
         }
         if tried.iter().all(Option::is_none) {
             *self = Search::Failed;
@@ -338,8 +339,13 @@ fn Missing(props: &MissingProps) -> Html {
     let told = {
         let (player, search, update) = (player.clone(), search.clone(), update.clone());
         let turn = turn.clone();
-        Callback::from(move |(worker, text): (u32, String)| {
-            let news = News::read(&text).unwrap_or(News::Nothing);
+        Callback::from(move |(worker, response): (usize, WorkerResponse)| {
+            let news = match response {
+                WorkerResponse::Counterexample(progress) => progress,
+                WorkerResponse::Trials(_) | WorkerResponse::Failed => {
+                    CounterexampleProgress::NotFound
+                }
+            };
             let mut state = search.borrow_mut();
             let found = state.as_mut().and_then(|search| search.hear(worker, news));
             if let Some(text) = found {
@@ -366,17 +372,17 @@ fn Missing(props: &MissingProps) -> Html {
             let link = link.split_once('#').map_or("", |(_, link)| link);
             *turn.borrow_mut() += 1;
             let turn = *turn.borrow();
-            let order = |worker| {
-                job::Order {
-                    rule,
-                    worker,
-                    turn,
+            let workers = WorkerPool::start(&told);
+            for worker in 0..workers.size() {
+                let query = CounterexampleQuery {
+                    rule: rule.name().to_owned(),
+                    worker: worker as u32,
+                    attempt: turn,
                     link: link.to_owned(),
-                }
-                .to_string()
-            };
-            let workers = Workers::start(order, &told);
-            let tried = vec![Some(0); workers.count()];
+                };
+                workers.send(worker, &WorkerRequest::FindCounterexample(query));
+            }
+            let tried = vec![Some(0); workers.size()];
             *search.borrow_mut() = Some(Search::Works {
                 _workers: workers,
                 tried,

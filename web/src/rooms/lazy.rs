@@ -59,14 +59,11 @@ pub(crate) struct Lazy {
     pub(crate) laboratory: fn(&Ui) -> Html,
     /// An application with Raft and without, in an embed.
     pub(crate) worlds: fn(&Ui) -> Html,
-    /// Does a job, and tells how it stands.
-    pub(crate) work: fn(order: &str, tell: &Tell<'_>),
+    /// Performs a request inside a Web Worker.
+    pub(crate) serve_request: fn(wasm_bindgen::JsValue, &js_sys::Function),
     /// Saves the picture.
     pub(crate) save: fn(&Player, Subject, File),
 }
-
-/// Hears how a job stands.
-type Tell<'a> = dyn Fn(&str) + 'a;
 
 /// There is one of it, or none.
 impl PartialEq for Lazy {
@@ -93,7 +90,7 @@ fn all() -> Lazy {
         labs: labs::quorum::room,
         worlds: labs::crdt::room,
         laboratory: labs::page,
-        work: raftworks_labs::worker::work,
+        serve_request: crate::browser::serve_request,
         save: panels::save_picture,
     }
 }

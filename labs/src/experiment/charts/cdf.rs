@@ -1,58 +1,94 @@
-//! How large a part of the values lies below each place: a curve for each sample. Of one
-//! alone, which needs no name, bars show where they lie, too.
+//! Charts of cumulative distribution functions (CDFs), with one curve per sample.
 
-use crate::experiment::statistics::Sample;
-use crate::failover::presets::{Line, Outcome};
-
-use super::{Chart, HEAD_Y, LETTERS, SMALL, Scale, head, shortened, width_of};
 use raftworks_view::picture::Point;
 use raftworks_view::picture::svg::{Anchor, Drawing, path_through};
 
-/// How many bars there are.
-const BARS: usize = 30;
-/// At most so many places of a curve are drawn.
-const PLACES: usize = 100;
-/// At which height curves have their names.
-const NAMES: [f64; 6] = [0.78, 0.3, 0.6, 0.9, 0.44, 0.16];
+use super::{
+    AxisScale, Chart, ChartSize, LABEL_FONT, TICK_FONT, TITLE_POSITION, ellipsize, text_width,
+    titled_drawing,
+};
+use crate::experiment::statistics::Sample;
 
-/// So much of the margin a name may take.
-const BESIDE: f64 = 20.0;
+const HISTOGRAM_BINS: usize = 30;
+const MAX_POINTS_PER_CURVE: usize = 100;
+/// The quantiles at which a curve's label may be placed.
+const LABEL_QUANTILES: [f64; 6] = [0.78, 0.3, 0.6, 0.9, 0.44, 0.16];
+/// The part of the right margin that a label may use, in CSS pixels.
+const LABEL_OVERHANG: f64 = 20.0;
+/// The chart width above which there is space for the legend, in CSS pixels.
+const LEGEND_MIN_WIDTH: f64 = 560.0;
 
-/// What a curve is about.
-pub struct Curve<'a> {
-    /// What is different in it.
+/// The data of one curve.
+pub struct CdfCurve<'a> {
+    /// The label, which may be empty.
     pub name: String,
-    /// What was measured.
+    /// The measured values.
     pub sample: &'a Sample,
-    /// What others found: up to which value which part lies.
+    /// Published quantiles to draw as circles, each as a value and a fraction.
     pub published: Vec<(f64, f64)>,
 }
 
-impl<'a> Curve<'a> {
-    /// What came of a line of an experiment, beside what was published.
-    pub fn of(name: String, line: &Line, outcome: &'a Outcome) -> Curve<'a> {
-        let published = line.published.iter();
-        Curve {
+impl<'a> CdfCurve<'a> {
+    /// Creates a curve without published values.
+    pub fn new(name: String, sample: &'a Sample) -> CdfCurve<'a> {
+        CdfCurve {
             name,
-            sample: &outcome.took,
-            published: published.filter_map(|it| Some((it.ms, it.part?))).collect(),
+            sample,
+            published: Vec::new(),
         }
     }
 }
 
-/// The room between the axes.
-pub struct Field<'a> {
-    scale: &'a Scale,
+/// Draws the curves and highlights the first. A single unnamed curve also gets a histogram.
+/// `legend` names the source of the published values.
+pub fn cdf_chart(
+    title: &str,
+    legend: &str,
+    curves: &[CdfCurve<'_>],
+    scale: &AxisScale,
+    size: ChartSize,
+) -> Chart {
+    let plot = CdfPlot::new(scale, size);
+    let mut drawing = titled_drawing(title);
+    plot.draw_axes(&mut drawing);
+    if let [only] = curves
+        && only.name.is_empty()
+    {
+        plot.draw_histogram(&mut drawing, only.sample);
+    }
+    for (index, curve) in curves.iter().enumerate().rev() {
+        plot.draw_curve(&mut drawing, curve, index == 0);
+    }
+    plot.draw_labels(&mut drawing, curves);
+    if curves.iter().any(|curve| !curve.published.is_empty()) && size.0 > LEGEND_MIN_WIDTH {
+        let at = Point {
+            x: plot.right,
+            y: TITLE_POSITION.y,
+        };
+        drawing.text(
+            "axis",
+            at,
+            LABEL_FONT,
+            Anchor::End,
+            format!("\u{25cb} {legend}"),
+        );
+    }
+    Chart::new(title, drawing, size)
+}
+
+/// The plot area of a CDF chart, which converts between data and pixel coordinates.
+pub struct CdfPlot<'a> {
+    scale: &'a AxisScale,
     left: f64,
     right: f64,
     top: f64,
     bottom: f64,
 }
 
-impl<'a> Field<'a> {
-    /// In a chart of this size.
-    pub fn new(scale: &'a Scale, (width, height): (f64, f64)) -> Field<'a> {
-        Field {
+impl<'a> CdfPlot<'a> {
+    /// Lays out the plot area of a chart.
+    pub fn new(scale: &'a AxisScale, (width, height): ChartSize) -> CdfPlot<'a> {
+        CdfPlot {
             scale,
             left: 56.0,
             right: width - 28.0,
@@ -61,190 +97,182 @@ impl<'a> Field<'a> {
         }
     }
 
-    /// The value above or below which a place is.
+    /// Returns the value at an x coordinate.
     pub fn value_at(&self, x: f64) -> f64 {
-        let part = (x - self.left) / (self.right - self.left);
-        self.scale.value(part.clamp(0.0, 1.0))
+        let position = (x - self.left) / (self.right - self.left);
+        self.scale.value_at(position.clamp(0.0, 1.0))
     }
 
-    /// Where a curve is that reaches this part of all values here.
-    pub fn at(&self, value: f64, part: f64) -> Point {
+    /// Returns the point for a value and a cumulative fraction.
+    pub fn point(&self, value: f64, fraction: f64) -> Point {
         Point {
-            x: self.left + (self.right - self.left) * self.scale.part(value),
-            y: self.bottom - (self.bottom - self.top) * part,
+            x: self.left + (self.right - self.left) * self.scale.position(value),
+            y: self.bottom - (self.bottom - self.top) * fraction,
         }
     }
 
-    fn axes(&self, drawing: &mut Drawing) {
-        let ends = (self.scale.ticks.first(), self.scale.ticks.last());
-        let (Some(&from), Some(&to)) = ends else {
+    fn draw_axes(&self, drawing: &mut Drawing) {
+        let ticks = &self.scale.ticks;
+        let (Some(&min), Some(&max)) = (ticks.first(), ticks.last()) else {
             return;
         };
-        for quarter in 0..=4 {
-            let part = f64::from(quarter) / 4.0;
-            drawing.line("grid", self.at(from, part), self.at(to, part));
-            let at = self.at(from, part).plus(-10.0, 4.5);
-            let label = format!("{} %", quarter * 25);
-            drawing.text("axis", at, SMALL, Anchor::End, label);
+        for percent in [0, 25, 50, 75, 100] {
+            let fraction = f64::from(percent) / 100.0;
+            let start = self.point(min, fraction);
+            drawing.line("grid", start, self.point(max, fraction));
+            let label = format!("{percent} %");
+            drawing.text(
+                "axis",
+                start.plus(-10.0, 4.5),
+                TICK_FONT,
+                Anchor::End,
+                label,
+            );
         }
-        let room = (self.right - self.left) / self.scale.ticks.len() as f64;
-        for (place, tick) in self.scale.ticks.iter().enumerate() {
-            // On a phone there is room for every second one.
-            if room > 48.0 || place % 2 == 0 {
-                let below = self.at(*tick, 0.0).plus(0.0, 24.0);
-                let label = self.scale.unit.say(*tick);
-                drawing.text("axis", below, SMALL, Anchor::Middle, label);
-            }
+        // A narrow chart labels every second tick.
+        let spacing = (self.right - self.left) / ticks.len() as f64;
+        for &tick in ticks.iter().step_by(if spacing > 48.0 { 1 } else { 2 }) {
+            let at = self.point(tick, 0.0).plus(0.0, 24.0);
+            drawing.text(
+                "axis",
+                at,
+                TICK_FONT,
+                Anchor::Middle,
+                self.scale.unit.format(tick),
+            );
         }
     }
 
-    /// How many of all values lie where: their heights add up to that of the curve.
-    fn bars(&self, drawing: &mut Drawing, sample: &Sample) {
-        let mut counts = [0_u32; BARS];
-        let known = sample
+    /// Draws bars whose heights add up to the height of the curve.
+    fn draw_histogram(&self, drawing: &mut Drawing, sample: &Sample) {
+        let mut counts = [0_u32; HISTOGRAM_BINS];
+        for &value in sample
             .values()
             .iter()
-            .filter(|it| !self.scale.ends_before(**it));
-        for value in known {
-            let place = (self.scale.part(*value) * BARS as f64) as usize;
-            counts[place.min(BARS - 1)] += 1;
+            .filter(|it| !self.scale.is_beyond(**it))
+        {
+            let bin = (self.scale.position(value) * HISTOGRAM_BINS as f64) as usize;
+            counts[bin.min(HISTOGRAM_BINS - 1)] += 1;
         }
-        let width = (self.right - self.left) / BARS as f64;
-        let (all, whole) = (sample.values().len() as f64, self.bottom - self.top);
-        for (place, count) in counts
+        let width = (self.right - self.left) / HISTOGRAM_BINS as f64;
+        let total = sample.values().len() as f64;
+        for (bin, count) in counts
             .into_iter()
             .enumerate()
             .filter(|(_, count)| *count > 0)
         {
-            let height = whole * f64::from(count) / all;
+            let height = (self.bottom - self.top) * f64::from(count) / total;
             let at = Point {
-                x: self.left + width * place as f64 + 1.0,
+                x: self.left + width * bin as f64 + 1.0,
                 y: self.bottom - height,
             };
             drawing.rectangle("share", at, (width - 2.0, height), 1.0);
         }
     }
 
-    fn curve(&self, drawing: &mut Drawing, curve: &Curve<'_>, place: usize) {
-        let is_first = place == 0;
+    fn draw_curve(&self, drawing: &mut Drawing, curve: &CdfCurve<'_>, is_highlighted: bool) {
         let values = curve.sample.values();
-        let step = values.len().div_ceil(PLACES).max(1);
-        let known = values.iter().enumerate().step_by(step);
-        let known = known.take_while(|(_, value)| !self.scale.ends_before(**value));
-        let places = known.map(|(rank, value)| self.at(*value, rank as f64 / values.len() as f64));
-        let last = values.last().filter(|last| !self.scale.ends_before(**last));
-        let places = places.chain(last.map(|last| self.at(*last, 1.0)));
-        let class = if is_first { "curve is-yours" } else { "curve" };
-        drawing.path(class, &path_through(places, false), None);
-        for (value, part) in &curve.published {
-            drawing.circle("dot", self.at(*value, *part), 5.0, None);
+        let step = values.len().div_ceil(MAX_POINTS_PER_CURVE).max(1);
+        let ranked = values.iter().enumerate().step_by(step);
+        let points = ranked
+            .map(|(rank, &value)| (value, rank as f64 / values.len() as f64))
+            .chain(values.last().map(|&last| (last, 1.0)))
+            .take_while(|(value, _)| !self.scale.is_beyond(*value))
+            .map(|(value, fraction)| self.point(value, fraction));
+        let class = if is_highlighted {
+            "curve is-yours"
+        } else {
+            "curve"
+        };
+        drawing.path(class, &path_through(points, false), None);
+        for &(value, fraction) in &curve.published {
+            drawing.circle("dot", self.point(value, fraction), 5.0, None);
         }
     }
 
-    /// A name beside its curve, at this height, on one side of it.
-    fn beside(&self, curve: &Curve<'_>, part: f64, is_after: bool) -> Name {
-        let on_curve = self.at(curve.sample.quantile(part), part);
-        let (anchor, away, room) = if is_after {
-            (Anchor::Start, 12.0, self.right + BESIDE - on_curve.x)
+    /// Places labels greedily. A label never overlaps another, and if possible is not truncated
+    /// and crosses no other curve. A curve for which there is no space gets no label.
+    fn draw_labels(&self, drawing: &mut Drawing, curves: &[CdfCurve<'_>]) {
+        let mut placed: Vec<CurveLabel> = Vec::new();
+        let labeled = curves.iter().enumerate();
+        let labeled =
+            labeled.filter(|(_, it)| !it.name.is_empty() && !it.sample.values().is_empty());
+        for (index, curve) in labeled.clone() {
+            let quantiles = LABEL_QUANTILES
+                .iter()
+                .cycle()
+                .skip(index % LABEL_QUANTILES.len());
+            let mut candidates = quantiles
+                .take(LABEL_QUANTILES.len())
+                .flat_map(|&quantile| [true, false].map(|right| self.label(curve, quantile, right)))
+                .filter(|label| !placed.iter().any(|other| label.overlaps(other)));
+            let others = labeled.clone().filter(|(other, _)| *other != index);
+            let is_ideal = |label: &CurveLabel| {
+                label.text == curve.name && !others.clone().any(|(_, it)| self.crosses(it, label))
+            };
+            let Some(first) = candidates.next() else {
+                continue;
+            };
+            let label = if is_ideal(&first) {
+                first
+            } else {
+                candidates.find(is_ideal).unwrap_or(first)
+            };
+            let class = if index == 0 { "name is-yours" } else { "name" };
+            drawing.text(class, label.at, LABEL_FONT, label.anchor, &*label.text);
+            placed.push(label);
+        }
+    }
+
+    /// Lays out a label to the right or to the left of a curve.
+    fn label(&self, curve: &CdfCurve<'_>, quantile: f64, is_right: bool) -> CurveLabel {
+        let on_curve = self.point(curve.sample.quantile(quantile), quantile);
+        let (anchor, offset, space) = if is_right {
+            (
+                Anchor::Start,
+                12.0,
+                self.right + LABEL_OVERHANG - on_curve.x,
+            )
         } else {
             (Anchor::End, -12.0, on_curve.x - self.left)
         };
-        let text = shortened(&curve.name, LETTERS, room - 12.0);
-        let (at, width) = (on_curve.plus(away, 5.0), width_of(&text, LETTERS));
-        let from = if is_after { at.x } else { at.x - width };
-        Name {
-            is_whole: text == curve.name,
+        let text = ellipsize(&curve.name, LABEL_FONT, space - 12.0);
+        let (at, width) = (on_curve.plus(offset, 5.0), text_width(&text, LABEL_FONT));
+        let left = if is_right { at.x } else { at.x - width };
+        CurveLabel {
             text,
             at,
             anchor,
-            part,
-            span: (from, from + width),
+            quantile,
+            left,
+            right: left + width,
         }
     }
 
-    /// Whether a curve goes through a name.
-    fn crosses(&self, curve: &Curve<'_>, name: &Name) -> bool {
-        let half = 0.7 * LETTERS / (self.bottom - self.top);
-        let x = |part: f64| self.at(curve.sample.quantile(part.clamp(0.0, 1.0)), 0.0).x;
-        x(name.part - half) < name.span.1 && name.span.0 < x(name.part + half)
-    }
-
-    /// Names each curve where no other name is, and if possible no other curve either; the first
-    /// ones have the choice.
-    fn names(&self, drawing: &mut Drawing, curves: &[Curve<'_>]) {
-        let mut taken: Vec<Name> = Vec::new();
-        let known = curves.iter().enumerate();
-        let known = known.filter(|(_, it)| !it.name.is_empty() && !it.sample.values().is_empty());
-        for (place, curve) in known.clone() {
-            let heights = NAMES.iter().cycle().skip(place % NAMES.len());
-            let places = heights
-                .take(NAMES.len())
-                .flat_map(|part| [true, false].map(|is_after| self.beside(curve, *part, is_after)));
-            let mut free = places.filter(|name| !taken.iter().any(|other| name.meets(other)));
-            let others = known.clone().filter(|(other, _)| *other != place);
-            let is_clear =
-                |name: &Name| name.is_whole && !others.clone().any(|it| self.crosses(it.1, name));
-            let Some(first) = free.next() else { continue };
-            let name = if is_clear(&first) {
-                first
-            } else {
-                free.find(is_clear).unwrap_or(first)
-            };
-            let class = if place == 0 { "name is-yours" } else { "name" };
-            drawing.text(class, name.at, LETTERS, name.anchor, &*name.text);
-            taken.push(name);
-        }
+    fn crosses(&self, curve: &CdfCurve<'_>, label: &CurveLabel) -> bool {
+        let half_height = 0.7 * LABEL_FONT / (self.bottom - self.top);
+        let x = |fraction: f64| {
+            self.point(curve.sample.quantile(fraction.clamp(0.0, 1.0)), 0.0)
+                .x
+        };
+        x(label.quantile - half_height) < label.right
+            && label.left < x(label.quantile + half_height)
     }
 }
 
-/// A name beside a curve.
-struct Name {
+/// A candidate position for the name of a curve.
+struct CurveLabel {
     text: String,
-    is_whole: bool,
     at: Point,
     anchor: Anchor,
-    /// At which height of the curve.
-    part: f64,
-    /// From where to where it goes.
-    span: (f64, f64),
+    quantile: f64,
+    left: f64,
+    right: f64,
 }
 
-impl Name {
-    fn meets(&self, other: &Name) -> bool {
-        let is_beside = self.span.1 < other.span.0 || other.span.1 < self.span.0;
-        (self.at.y - other.at.y).abs() <= LETTERS && !is_beside
+impl CurveLabel {
+    fn overlaps(&self, other: &CurveLabel) -> bool {
+        let is_beside = self.right < other.left || other.right < self.left;
+        (self.at.y - other.at.y).abs() <= LABEL_FONT && !is_beside
     }
-}
-
-/// The chart; the first curve is the one that it is about. `source` says who published what the
-/// circles are.
-pub fn shares(
-    title: &str,
-    source: &str,
-    curves: &[Curve<'_>],
-    scale: &Scale,
-    (width, height): (f64, f64),
-) -> Chart {
-    let field = Field::new(scale, (width, height));
-    let mut drawing = Drawing::default();
-    head(&mut drawing, title);
-    field.axes(&mut drawing);
-    if let [alone] = curves
-        && alone.name.is_empty()
-    {
-        field.bars(&mut drawing, alone.sample);
-    }
-    for (place, curve) in curves.iter().enumerate().rev() {
-        field.curve(&mut drawing, curve, place);
-    }
-    field.names(&mut drawing, curves);
-    if curves.iter().any(|curve| !curve.published.is_empty()) && width > 560.0 {
-        let mark = Point {
-            x: field.right,
-            y: HEAD_Y,
-        };
-        let text = format!("\u{25cb} {source}");
-        drawing.text("axis", mark, LETTERS, Anchor::End, text);
-    }
-    Chart::new(title, drawing, (width, height))
 }

@@ -1,61 +1,61 @@
-//! What comes of the values of two dials: a cell for each pair, darker where there is more.
+//! The heatmap of a two-parameter sweep.
 
-use super::{Chart, LETTERS, SMALL, Scale, Unit, head, shortened, width_of};
 use raftworks_view::picture::Point;
-use raftworks_view::picture::svg::{Anchor, Drawing};
+use raftworks_view::picture::svg::Anchor;
 
-/// How dark the darkest cell is: what is written on it can still be read.
-const DARKEST: f64 = 0.4;
+use super::{
+    AxisScale, AxisUnit, Chart, ChartSize, LABEL_FONT, TICK_FONT, ellipsize, text_width,
+    titled_drawing,
+};
 
-/// The chart: the values of the first dial to the right, those of the second down, and the
-/// cells line by line.
-pub fn heat(
+const MIN_OPACITY: f64 = 0.04;
+/// The opacity of the darkest cell, on which text is still legible.
+const MAX_OPACITY: f64 = 0.4;
+
+/// Draws a heatmap in which larger values are darker. `cells` is in row-major order.
+pub fn heatmap(
     title: &str,
-    [across, down]: [&[String]; 2],
+    [columns, rows]: [&[String]; 2],
     cells: &[f64],
-    unit: Unit,
-    (width, height): (f64, f64),
+    unit: AxisUnit,
+    (width, height): ChartSize,
 ) -> Chart {
-    let scale = Scale::of(cells, unit);
-    let longest = down.iter().map(|label| width_of(label, SMALL));
-    let left = 24.0 + 12.0 + longest.fold(20.0, f64::max).min(width / 4.0);
+    let scale = AxisScale::fitting(cells, unit);
+    let label_widths = rows.iter().map(|label| text_width(label, TICK_FONT));
+    let left = 36.0 + label_widths.fold(20.0, f64::max).min(width / 4.0);
     let (top, bottom) = (60.0, height - 44.0);
-    let step = (width - 28.0 - left) / across.len().max(1) as f64;
-    let high = (bottom - top) / down.len().max(1) as f64;
-    let at = |column: usize, row: usize| Point {
-        x: left + step * column as f64,
-        y: top + high * row as f64,
+    let column_count = columns.len().max(1);
+    let cell_width = (width - 28.0 - left) / column_count as f64;
+    let cell_height = (bottom - top) / rows.len().max(1) as f64;
+    let corner = |column: usize, row: usize| Point {
+        x: left + cell_width * column as f64,
+        y: top + cell_height * row as f64,
     };
-    let mut drawing = Drawing::default();
-    head(&mut drawing, title);
-    for (column, label) in across.iter().enumerate() {
-        let below = at(column, down.len()).plus(step / 2.0, 24.0);
-        let label = shortened(label, SMALL, step);
-        drawing.text("axis", below, SMALL, Anchor::Middle, label);
+    let mut drawing = titled_drawing(title);
+    for (column, label) in columns.iter().enumerate() {
+        let at = corner(column, rows.len()).plus(cell_width / 2.0, 24.0);
+        let label = ellipsize(label, TICK_FONT, cell_width);
+        drawing.text("axis", at, TICK_FONT, Anchor::Middle, label);
     }
-    for (row, label) in down.iter().enumerate() {
-        let beside = at(0, row).plus(-12.0, high / 2.0 + 4.5);
-        let label = shortened(label, SMALL, left - 36.0);
-        drawing.text("axis", beside, SMALL, Anchor::End, label);
+    for (row, label) in rows.iter().enumerate() {
+        let at = corner(0, row).plus(-12.0, cell_height / 2.0 + 4.5);
+        let label = ellipsize(label, TICK_FONT, left - 36.0);
+        drawing.text("axis", at, TICK_FONT, Anchor::End, label);
     }
-    for (place, value) in cells.iter().enumerate() {
-        let corner = at(place % across.len().max(1), place / across.len().max(1));
-        let part = if value.is_nan() {
+    for (index, &value) in cells.iter().enumerate() {
+        let corner = corner(index % column_count, index / column_count);
+        let intensity = if value.is_nan() {
             0.0
         } else {
-            scale.part(*value)
+            scale.position(value)
         };
-        let size = (step - 3.0, high - 3.0);
-        drawing.shade(
-            "heat",
-            corner.plus(1.5, 1.5),
-            size,
-            0.04 + part * (DARKEST - 0.04),
-        );
-        let said = unit.say(*value);
-        if width_of(&said, LETTERS) < step && high > 18.0 {
-            let middle = corner.plus(step / 2.0, high / 2.0 + 5.0);
-            drawing.text("heat", middle, LETTERS, Anchor::Middle, said);
+        let opacity = MIN_OPACITY + intensity * (MAX_OPACITY - MIN_OPACITY);
+        let size = (cell_width - 3.0, cell_height - 3.0);
+        drawing.shade("heat", corner.plus(1.5, 1.5), size, opacity);
+        let label = unit.format(value);
+        if text_width(&label, LABEL_FONT) < cell_width && cell_height > 18.0 {
+            let center = corner.plus(cell_width / 2.0, cell_height / 2.0 + 5.0);
+            drawing.text("heat", center, LABEL_FONT, Anchor::Middle, label);
         }
     }
     Chart::new(title, drawing, (width, height))

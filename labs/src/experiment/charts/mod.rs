@@ -1,45 +1,42 @@
-//! Charts of what was measured: the same drawing for the page and for a file, which brings
-//! its colours along.
+//! SVG charts of measurements. The same markup is shown in the playground and saved to files.
 
 mod cdf;
 mod heatmap;
-mod measured;
 mod scale;
 mod sweep;
 
-use std::fmt::Write as _;
-
-pub use cdf::{Curve, Field, shares};
-pub use heatmap::heat;
-pub use measured::measured;
-pub use scale::{Scale, Unit};
-pub use sweep::{Point as SweepPoint, sweep};
-
 use raftworks_view::escape;
-use raftworks_view::picture::Point;
 use raftworks_view::picture::svg::{Anchor, Drawing};
+use raftworks_view::picture::{Point, style};
 
-/// How large letters on the axes are, and all others.
-const SMALL: f64 = 13.0;
-const LETTERS: f64 = 14.0;
-/// How wide a letter is, as a part of its height, on average.
-const LETTER_WIDTH: f64 = 0.54;
-/// Where what a chart shows is written.
-const HEAD_Y: f64 = 34.0;
-const LEFT: f64 = 24.0;
+pub use cdf::{CdfCurve, CdfPlot, cdf_chart};
+pub use heatmap::heatmap;
+pub use scale::{AxisScale, AxisUnit};
+pub use sweep::{SweepPoint, sweep_chart};
 
-/// A chart.
+/// The font size of tick labels, in CSS pixels.
+const TICK_FONT: f64 = 13.0;
+/// The font size of all other text, in CSS pixels.
+const LABEL_FONT: f64 = 14.0;
+/// The average width of a character, relative to the font size.
+const CHAR_WIDTH: f64 = 0.54;
+const TITLE_POSITION: Point = Point { x: 24.0, y: 34.0 };
+
+/// The width and height of a chart, in CSS pixels.
+pub type ChartSize = (f64, f64);
+
+/// A rendered chart.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Chart {
-    /// What it shows, for those who cannot see it.
+    /// The accessible name.
     pub name: String,
-    /// The inside of an SVG element.
+    /// The content of the `<svg>` element.
     pub drawing: String,
-    size: (f64, f64),
+    size: ChartSize,
 }
 
 impl Chart {
-    pub(crate) fn new(name: &str, drawing: Drawing, size: (f64, f64)) -> Chart {
+    pub(crate) fn new(name: &str, drawing: Drawing, size: ChartSize) -> Chart {
         Chart {
             name: name.to_owned(),
             drawing: drawing.into_text(),
@@ -47,47 +44,43 @@ impl Chart {
         }
     }
 
-    /// As a file of its own, light or dark as its reader prefers; `note` says where it is from.
-    pub fn to_svg(&self, note: &str) -> String {
-        let ((width, height), mut text) = (self.size, String::new());
-        let _ = write!(
-            text,
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" class=\"chart\" role=\"img\"><title>"
-        );
-        text.push_str(&escape::xml(&self.name));
-        text.push_str("</title><desc>");
-        text.push_str(&escape::xml(note));
-        let _ = writeln!(
-            text,
-            "</desc><style>{}</style><rect class=\"behind\" width=\"{width}\" height=\"{height}\" rx=\"20\"/>{}</svg>",
-            raftworks_view::picture::style::of_charts(),
+    /// Returns a standalone SVG document with styles for the light and dark color schemes.
+    pub fn to_svg(&self, description: &str) -> String {
+        let (width, height) = self.size;
+        format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" \
+             width=\"{width}\" height=\"{height}\" class=\"chart\" role=\"img\">\
+             <title>{}</title><desc>{}</desc><style>{}</style>\
+             <rect class=\"behind\" width=\"{width}\" height=\"{height}\" rx=\"20\"/>{}</svg>\n",
+            escape::xml(&self.name),
+            escape::xml(description),
+            style::of_charts(),
             self.drawing
-        );
-        text
+        )
     }
 }
 
-/// What a chart shows, above it.
-fn head(drawing: &mut Drawing, text: &str) {
-    let at = Point { x: LEFT, y: HEAD_Y };
-    drawing.text("axis", at, LETTERS, Anchor::Start, text);
+/// Starts a drawing with the chart's title.
+fn titled_drawing(title: &str) -> Drawing {
+    let mut drawing = Drawing::default();
+    drawing.text("axis", TITLE_POSITION, LABEL_FONT, Anchor::Start, title);
+    drawing
 }
 
-/// How wide a text is, about.
-fn width_of(text: &str, letters: f64) -> f64 {
-    text.chars().count() as f64 * letters * LETTER_WIDTH
+/// Estimates the width of a text.
+fn text_width(text: &str, font_size: f64) -> f64 {
+    text.chars().count() as f64 * font_size * CHAR_WIDTH
 }
 
-/// A text that is no wider than this; what is left out is marked.
-fn shortened(text: &str, letters: f64, width: f64) -> String {
-    // A text that needs all the room has it, whichever way that was rounded.
-    if width_of(text, letters) < width + 0.5 {
+/// Truncates a text with an ellipsis so that it fits into `width`.
+fn ellipsize(text: &str, font_size: f64, width: f64) -> String {
+    // The tolerance keeps a text whole if `width` was computed from it and then rounded.
+    if text_width(text, font_size) < width + 0.5 {
         return text.to_owned();
     }
-    let most = (width / letters / LETTER_WIDTH) as usize;
-    let mut short: String = text.chars().take(most.saturating_sub(1)).collect();
-    short.push('\u{2026}');
-    short
+    let max_chars = (width / font_size / CHAR_WIDTH) as usize;
+    let kept = text.chars().take(max_chars.saturating_sub(1));
+    kept.chain(['\u{2026}']).collect()
 }
 
 #[cfg(test)]
@@ -95,63 +88,52 @@ mod tests {
     use super::*;
     use crate::experiment::statistics::Sample;
 
-    fn is_sound(chart: &Chart) {
+    const SIZE: ChartSize = (800.0, 500.0);
+
+    fn assert_standalone(chart: &Chart) {
         let svg = chart.to_svg("raftworks bench --compare \"a < b\"");
-        for wrong in ["NaN", "inf", "a < b"] {
-            assert!(!svg.contains(wrong), "{wrong} in {svg}");
+        for invalid in ["NaN", "inf", "a < b"] {
+            assert!(!svg.contains(invalid), "{invalid} in {svg}");
         }
         assert!(svg.contains("prefers-color-scheme: dark") && svg.contains("a &lt; b"));
-        // Neither the rules for pictures of clusters nor comments are needed.
+        // The styles of the cluster view and CSS comments are left out.
         assert!(!svg.contains(".server") && !svg.contains("/*"));
     }
 
     #[test]
-    fn each_chart_is_a_file() {
-        let values = (0..200).map(|n| {
-            if n < 190 {
-                100.0 + f64::from(n)
-            } else {
-                f64::INFINITY
-            }
-        });
-        let sample = Sample::new(values.collect());
-        let scale = Scale::of(sample.values(), Unit::Ms);
-        let curve = |name: &str| Curve {
-            name: name.to_owned(),
-            sample: &sample,
-            published: Vec::new(),
-        };
-        let one = shares("over after", "others", &[curve("")], &scale, (800.0, 500.0));
+    fn a_cdf_has_a_histogram_only_for_a_single_unnamed_curve() {
+        let finite = (100..290).map(f64::from);
+        let sample = Sample::new(finite.chain([f64::INFINITY; 10]));
+        let scale = AxisScale::fitting(sample.values(), AxisUnit::Milliseconds);
+        let curve = |name: &str| CdfCurve::new(name.to_owned(), &sample);
+        let one = cdf_chart("title", "others", &[curve("")], &scale, SIZE);
         assert!(one.drawing.matches("class=\"share\"").count() > 10);
-        is_sound(&one);
+        assert_standalone(&one);
         let two = [curve("one"), curve("the other, which has a long name")];
-        let two = shares("over after", "others", &two, &scale, (300.0, 300.0));
+        let two = cdf_chart("title", "others", &two, &scale, (300.0, 300.0));
         assert!(!two.drawing.contains("class=\"share\""));
-        is_sound(&two);
-        let point = |label: &str, value: f64| SweepPoint {
+        assert_standalone(&two);
+    }
+
+    #[test]
+    fn a_sweep_chart_tolerates_infinite_values() {
+        let points = [("1ms", 100.0), ("5ms", f64::INFINITY), ("9ms", 130.0)];
+        let points = points.map(|(label, value)| SweepPoint {
             label: label.to_owned(),
             value,
-            between: (value * 0.9, value * 1.1),
-            slow: Some(value * 3.0),
-        };
-        let points = [
-            point("1ms", 100.0),
-            point("5ms", f64::INFINITY),
-            point("9ms", 130.0),
-        ];
-        is_sound(&sweep("by latency", &points, Unit::Ms, (800.0, 500.0)));
+            interval: (value * 0.9, value * 1.1),
+            p99: Some(value * 3.0),
+        });
+        assert_standalone(&sweep_chart("title", &points, AxisUnit::Milliseconds, SIZE));
+    }
+
+    #[test]
+    fn a_heatmap_has_a_cell_for_each_value_and_labels_on_both_axes() {
         let labels = ["5ms", "100ms"].map(str::to_owned);
         let cells = [1.0, f64::INFINITY, 3.0, f64::NAN];
-        let drawn = heat(
-            "by both",
-            [&labels, &labels],
-            &cells,
-            Unit::Count,
-            (800.0, 500.0),
-        );
-        assert_eq!(drawn.drawing.matches("<rect class=\"heat\"").count(), 4);
-        // Each value stands below its column and beside its row, in full.
-        assert_eq!(drawn.drawing.matches(">100ms<").count(), 2);
-        is_sound(&drawn);
+        let chart = heatmap("title", [&labels, &labels], &cells, AxisUnit::Count, SIZE);
+        assert_eq!(chart.drawing.matches("<rect class=\"heat\"").count(), 4);
+        assert_eq!(chart.drawing.matches(">100ms<").count(), 2);
+        assert_standalone(&chart);
     }
 }

@@ -1,100 +1,157 @@
-//! What comes of each value of a dial: a curve, with a band where the truth is.
+//! The line chart of a one-parameter sweep, with a confidence band.
 
-use super::{Chart, LETTERS, SMALL, Scale, Unit, head, shortened, width_of};
-use crate::experiment::words;
-use raftworks_view::picture;
+use raftworks_view::picture::Point;
 use raftworks_view::picture::svg::{Anchor, Drawing, path_through};
 
-/// One value of the dial, and what came out.
+use super::{
+    AxisScale, AxisUnit, Chart, ChartSize, LABEL_FONT, TICK_FONT, ellipsize, text_width,
+    titled_drawing,
+};
+use crate::experiment::words;
+
+/// The result for one value of the parameter.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Point {
-    /// The value, as it was asked for.
+pub struct SweepPoint {
+    /// The parameter's value.
     pub label: String,
-    /// What came out in the middle.
+    /// The median or the mean.
     pub value: f64,
-    /// Where the truth is with 95 % confidence.
-    pub between: (f64, f64),
-    /// What 99 of 100 stay below, where there is such a thing.
-    pub slow: Option<f64>,
+    /// The 95% confidence interval of `value`.
+    pub interval: (f64, f64),
+    /// The 99th percentile, for durations.
+    pub p99: Option<f64>,
 }
 
-/// The chart.
-pub fn sweep(title: &str, points: &[Point], unit: Unit, (width, height): (f64, f64)) -> Chart {
-    let values = points.iter().flat_map(|point| {
-        let (low, high) = point.between;
-        [point.value, low, high, point.slow.unwrap_or(point.value)]
-    });
-    let scale = Scale::from_zero(&values.collect::<Vec<f64>>(), unit);
-    let (left, right, top, bottom) = (76.0, width - 36.0, 66.0, height - 44.0);
-    let step = (right - left) / points.len().max(1) as f64;
-    let at = |place: usize, value: f64| picture::Point {
-        x: left + step * (place as f64 + 0.5),
-        y: bottom - (bottom - top) * scale.part(value),
-    };
-    let mut drawing = Drawing::default();
-    head(&mut drawing, title);
-    for tick in &scale.ticks {
-        let y = at(0, *tick).y;
-        let ends = [left, right].map(|x| picture::Point { x, y });
-        drawing.line("grid", ends[0], ends[1]);
-        let label = ends[0].plus(-10.0, 4.5);
-        drawing.text("axis", label, SMALL, Anchor::End, unit.say(*tick));
-    }
-    let longest = points.iter().map(|point| width_of(&point.label, SMALL));
-    let every = (longest.fold(0.0, f64::max).min(140.0) / step)
-        .ceil()
-        .max(1.0) as usize;
-    for (place, point) in points.iter().enumerate().step_by(every) {
-        let below = picture::Point {
-            x: at(place, 0.0).x,
-            y: bottom + 24.0,
-        };
-        let label = shortened(&point.label, SMALL, step * every as f64);
-        drawing.text("axis", below, SMALL, Anchor::Middle, label);
-    }
-    for (place, point) in points
+/// Draws the points at equal distances, with a second line for the 99th percentile.
+pub fn sweep_chart(title: &str, points: &[SweepPoint], unit: AxisUnit, size: ChartSize) -> Chart {
+    let plot = SweepPlot::new(points, unit, size);
+    let mut drawing = titled_drawing(title);
+    plot.draw_axes(&mut drawing);
+    for (index, point) in points
         .iter()
         .enumerate()
-        .filter(|it| it.1.value.is_infinite())
+        .filter(|(_, it)| it.value.is_infinite())
     {
-        let above = at(place, f64::INFINITY).plus(0.0, -6.0);
+        let at = plot.point(index, point.value).plus(0.0, -6.0);
         drawing.text(
             "name is-yours",
-            above,
-            LETTERS,
+            at,
+            LABEL_FONT,
             Anchor::Middle,
-            unit.say(point.value),
+            unit.format(point.value),
         );
     }
-    // A value that is missing, or that nothing ends, leaves a gap in no curve: the others are
-    // joined.
-    let line = |value: &dyn Fn(&Point) -> f64| {
-        let places = points.iter().enumerate();
-        let known = places.filter(|(_, point)| value(point).is_finite());
-        known
-            .map(|(place, point)| at(place, value(point)))
-            .collect::<Vec<_>>()
-    };
-    let (low, mut high) = (line(&|it| it.between.0), line(&|it| it.between.1));
-    high.reverse();
-    drawing.path("doubt", &path_through([low, high].concat(), true), None);
-    let slow = line(&|it| it.slow.unwrap_or(f64::NAN));
-    let middle = line(&|it| it.value);
+    let lower = plot.line(|it| it.interval.0).into_iter();
+    let upper = plot.line(|it| it.interval.1).into_iter();
+    drawing.path("doubt", &path_through(lower.chain(upper.rev()), true), None);
     let words = words::experiment();
-    let named = [
-        ("curve", "name", slow, words.of_100),
-        ("curve is-yours", "name is-yours", middle, words.of_2),
+    let lines = [
+        (
+            "curve",
+            "name",
+            plot.line(|it| it.p99.unwrap_or(f64::NAN)),
+            words.of_100,
+        ),
+        (
+            "curve is-yours",
+            "name is-yours",
+            plot.line(|it| it.value),
+            words.of_2,
+        ),
     ];
-    let has_both = points.iter().any(|point| point.slow.is_some());
-    for (class, name, places, says) in named {
-        drawing.path(class, &path_through(places.iter().copied(), false), None);
-        for place in &places {
-            drawing.circle("dot", *place, 4.0, None);
+    let needs_labels = points.iter().any(|point| point.p99.is_some());
+    for (line_class, label_class, line, label) in lines {
+        drawing.path(line_class, &path_through(line.iter().copied(), false), None);
+        for point in &line {
+            drawing.circle("dot", *point, 4.0, None);
         }
-        if let Some(first) = places.first().filter(|_| has_both) {
-            let above = first.plus(-8.0, -12.0);
-            drawing.text(name, above, LETTERS, Anchor::Start, says);
+        if let Some(first) = line.first().filter(|_| needs_labels) {
+            drawing.text(
+                label_class,
+                first.plus(-8.0, -12.0),
+                LABEL_FONT,
+                Anchor::Start,
+                label,
+            );
         }
     }
-    Chart::new(title, drawing, (width, height))
+    Chart::new(title, drawing, size)
+}
+
+/// The plot area of a sweep chart.
+struct SweepPlot<'a> {
+    points: &'a [SweepPoint],
+    scale: AxisScale,
+    left: f64,
+    right: f64,
+    top: f64,
+    bottom: f64,
+}
+
+impl<'a> SweepPlot<'a> {
+    fn new(points: &'a [SweepPoint], unit: AxisUnit, (width, height): ChartSize) -> SweepPlot<'a> {
+        let values = points.iter().flat_map(|point| {
+            let (low, high) = point.interval;
+            [point.value, low, high, point.p99.unwrap_or(point.value)]
+        });
+        SweepPlot {
+            points,
+            scale: AxisScale::from_zero(&values.collect::<Vec<f64>>(), unit),
+            left: 76.0,
+            right: width - 36.0,
+            top: 66.0,
+            bottom: height - 44.0,
+        }
+    }
+
+    fn column_width(&self) -> f64 {
+        (self.right - self.left) / self.points.len().max(1) as f64
+    }
+
+    fn point(&self, index: usize, value: f64) -> Point {
+        Point {
+            x: self.left + self.column_width() * (index as f64 + 0.5),
+            y: self.bottom - (self.bottom - self.top) * self.scale.position(value),
+        }
+    }
+
+    /// Returns the vertices of a line, skipping values that are not finite.
+    fn line(&self, value_of: fn(&SweepPoint) -> f64) -> Vec<Point> {
+        let values = self.points.iter().map(value_of).enumerate();
+        let finite = values.filter(|(_, value)| value.is_finite());
+        finite
+            .map(|(index, value)| self.point(index, value))
+            .collect()
+    }
+
+    fn draw_axes(&self, drawing: &mut Drawing) {
+        for &tick in &self.scale.ticks {
+            let y = self.point(0, tick).y;
+            let [start, end] = [self.left, self.right].map(|x| Point { x, y });
+            drawing.line("grid", start, end);
+            let label = self.scale.unit.format(tick);
+            drawing.text(
+                "axis",
+                start.plus(-10.0, 4.5),
+                TICK_FONT,
+                Anchor::End,
+                label,
+            );
+        }
+        // Labels are skipped so that they do not overlap.
+        let widths = self
+            .points
+            .iter()
+            .map(|point| text_width(&point.label, TICK_FONT));
+        let max_width = widths.fold(0.0, f64::max).min(140.0);
+        let step = (max_width / self.column_width()).ceil().max(1.0) as usize;
+        for (index, point) in self.points.iter().enumerate().step_by(step) {
+            let at = Point {
+                x: self.point(index, 0.0).x,
+                y: self.bottom + 24.0,
+            };
+            let label = ellipsize(&point.label, TICK_FONT, self.column_width() * step as f64);
+            drawing.text("axis", at, TICK_FONT, Anchor::Middle, label);
+        }
+    }
 }

@@ -8,7 +8,7 @@ mod en;
 use raftworks_view::words::{Language, language};
 pub(crate) use raftworks_view::words::{NO_VALUE, decimal, span};
 
-use super::metric::Measure;
+use super::metric::Metric;
 use crate::text::Text;
 
 /// The shared messages.
@@ -34,17 +34,17 @@ pub struct Shared {
     pub save_scenario: &'static str,
 }
 
-texts_of! { Measures((&'static str, &'static str)) for Measure {
-    without_leader: Measure::WithoutLeader,
-    latency: Measure::Latency,
-    throughput: Measure::Throughput,
-    elections: Measure::Elections,
-    messages: Measure::Messages,
+texts_of! { Measures((&'static str, &'static str)) for Metric {
+    without_leader: Metric::Failover,
+    latency: Metric::Latency,
+    throughput: Metric::Throughput,
+    elections: Metric::Elections,
+    messages: Metric::Messages,
 } }
 
-/// What is measured, and what stands above a chart of how much of it stays below which value.
-pub fn measured(measure: Measure) -> (&'static str, &'static str) {
-    experiment().measures.of(measure)
+/// Returns a metric's name, and the title of its CDF chart.
+pub fn measured(metric: Metric) -> (&'static str, &'static str) {
+    experiment().measures.of(metric)
 }
 
 /// Returns the messages in the current language.

@@ -1,271 +1,335 @@
-//! The laboratory of elections, as it is shown: how long is a cluster without a leader?
+//! The election lab, which shows how the failover time depends on timeouts, network and disks.
 //!
-//! What can be asked is in `dials`, who measures it in `measuring`, and how one of
-//! the crashes is played in `watch`.
+//! The user's timing is drawn next to a baseline that they pinned, or else next to two curves of
+//! Figure 16.
 
-mod measuring;
 mod parameters;
 mod replay;
 
-use std::fmt::Write as _;
+use raftworks_sim::{Action, Run};
 
-use crate::failover::advice::crash;
-use crate::failover::presets::Preset;
-pub use crate::failover::presets::{Line, Outcome, Timing};
-use raftworks_sim::{Action, Setting, Span};
+pub use parameters::{ElectionParameters, TimingSlider};
+pub use replay::{CrashMarker, CrashReplay};
 
-pub use measuring::Measuring;
-pub use parameters::{DIALS, Dial, Experiment};
-pub use replay::{Mark, Watched};
+use super::case::{ElectionTiming, FailoverCase, FailoverResults};
+use super::presets::FailoverPreset;
+use super::{set_timeouts, words};
+use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
+use crate::experiment::csv::CsvWriter;
+use crate::experiment::statistics::{Statistic, percent_change};
+use crate::experiment::{
+    Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
+};
 
-use crate::experiment::charts::{Chart, Curve, Scale, Unit, shares};
-use crate::failover::words;
-use raftworks_view::fixed::cell;
+/// The ticks of the time axis. They are fixed, so that moving a slider visibly moves the curve.
+const TICKS_MS: [f64; 7] = [10.0, 30.0, 100.0, 300.0, 1_000.0, 3_000.0, 10_000.0];
+/// The timeout ranges of the second and third curve of Figure 16.
+const REFERENCE_RANGES_MS: [(u64, u64); 2] = [(150, 151), (150, 155)];
+/// The chart width below which only two curves fit, in CSS pixels.
+const NARROW_WIDTH: f64 = 480.0;
 
-/// How many crashes there are on each line.
-pub const RUNS: usize = 1_000;
-/// The scale is always the same, so that turning a dial moves the curve: in milliseconds.
-const TICKS: [f64; 7] = [10.0, 30.0, 100.0, 300.0, 1_000.0, 3_000.0, 10_000.0];
-/// The second and third line of Figure 16: from when to when followers lose their patience,
-/// in milliseconds.
-const BESIDE: [(u64, u64); 2] = [(150, 151), (150, 155)];
+/// The experiment of the election lab.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct ElectionLab(pub ElectionParameters);
 
-/// A chart that is narrower has fewer curves, in CSS pixels.
-const NARROW: f64 = 480.0;
-
-/// The lines of the paper that stand beside the reader's.
-fn of_the_paper() -> [Timing; 2] {
-    BESIDE.map(|(from, to)| Timing {
-        election_timeout: (from * 1_000, to * 1_000),
-        ..Timing::PAPER
-    })
+/// The results of the election lab so far.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ElectionReport {
+    parameters: ElectionParameters,
+    /// The results of the user's timing.
+    current: FailoverResults,
+    /// The results of the baseline, or else of the two curves of Figure 16.
+    references: Vec<FailoverResults>,
 }
 
-/// A line, and what came out.
-pub type Measured = (Line, Outcome);
+impl ElectionLab {
+    /// Returns the actions that give a running cluster the selected election timeouts.
+    pub fn actions(&self) -> Vec<Action> {
+        let range = self.0.timing.election_timeout;
+        // With three heartbeats per timeout, two of them may be lost.
+        set_timeouts(range, range.0 / 3)
+    }
 
-/// What came of an experiment so far.
-#[derive(Clone, PartialEq, Debug, Default)]
-pub struct Results {
-    /// The reader's line; then what they compare it with, or else lines of the paper.
-    lines: Vec<Measured>,
-    /// Which crashes of the reader's line are over.
-    over: Vec<usize>,
-    experiment: Experiment,
+    fn cases(&self) -> Vec<FailoverCase> {
+        let case = |timing: ElectionTiming| timing.case(timing.paper_heartbeat_us());
+        let mut cases = vec![case(self.0.timing)];
+        if let Some(baseline) = self.0.baseline {
+            cases.push(case(baseline));
+            return cases;
+        }
+        let figure_16 = FailoverPreset::Figure16.cases().into_iter().skip(1);
+        for ((min_ms, max_ms), paper) in REFERENCE_RANGES_MS.into_iter().zip(figure_16) {
+            let timing = ElectionTiming {
+                election_timeout: (min_ms * 1_000, max_ms * 1_000),
+                ..ElectionTiming::PAPER
+            };
+            cases.push(FailoverCase {
+                published: paper.published,
+                ..case(timing)
+            });
+        }
+        cases
+    }
 }
 
-impl Results {
-    /// What was measured of each setting, in the order in which the experiment has them.
-    fn new(experiment: Experiment, outcomes: Vec<Outcome>, over: Vec<usize>) -> Results {
-        let mut lines: Vec<Line> = experiment.timings().into_iter().map(crashes).collect();
-        if experiment.before.is_none() {
-            let papers = Preset::Figure16.lines().into_iter().skip(1);
-            for (line, paper) in lines.iter_mut().skip(1).zip(papers) {
-                line.published = paper.published;
-            }
+impl Experiment for ElectionLab {
+    type Report = ElectionReport;
+
+    const USES_PARTIAL_SERIES: bool = true;
+
+    fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<ElectionReport> {
+        let mut results = FailoverResults::request(self.cases(), None, trials)?.into_iter();
+        Some(ElectionReport {
+            parameters: self.0,
+            current: results.next()?,
+            references: results.collect(),
+        })
+    }
+}
+
+impl MeasuringLab for ElectionLab {
+    type Parameters = ElectionParameters;
+
+    const FILE_STEM: &str = "elections";
+
+    fn new(parameters: &ElectionParameters, _: &Run) -> ElectionLab {
+        ElectionLab(*parameters)
+    }
+
+    fn question() -> &'static str {
+        words::elections().question
+    }
+
+    fn summary(&self, report: Option<&ElectionReport>) -> LabSummary {
+        let comparison = report.and_then(ElectionReport::comparison);
+        LabSummary {
+            headline: report.map(ElectionReport::headline).unwrap_or_default(),
+            details: comparison.unwrap_or_else(|| words::elections().chance.to_owned()),
         }
-        Results {
-            lines: lines.into_iter().zip(outcomes).collect(),
-            over,
-            experiment,
+    }
+
+    /// Counts only the runs of the user's timing.
+    fn status(&self, report: Option<&ElectionReport>, _: TrialProgress) -> LabStatus {
+        let runs = report.map_or(0, |it| it.current.seeds.len());
+        LabStatus {
+            text: words::elections().crashes.with([&runs]),
+            is_finished: report.is_some_and(|it| it.current.is_complete),
         }
     }
 
-    /// What came of the reader's setting, once there is something.
-    fn now(&self) -> Option<&Outcome> {
-        let outcome = self.lines.first().map(|(_, outcome)| outcome);
-        outcome.filter(|outcome| !outcome.took.values().is_empty())
+    fn command(&self) -> String {
+        let timing = self.0.timing;
+        let (min_us, max_us) = timing.election_timeout;
+        format!(
+            "raftworks plan timeouts --round-trip {}us --disk {}us --heartbeat {}us \
+             --election-timeout {min_us}us..{max_us}us",
+            timing.round_trip_us,
+            timing.disk_us,
+            timing.paper_heartbeat_us()
+        )
     }
+}
 
-    /// How many crashes of the reader's setting are over.
-    pub fn runs(&self) -> usize {
-        self.now().map_or(0, |now| now.took.values().len())
-    }
-
-    /// What is drawn, with its names.
-    fn named(&self) -> impl Iterator<Item = (String, &Measured)> {
-        let words = words::elections();
-        let beside = BESIDE.map(|(from, to)| words.from_to.with([&from, &words::span(to * 1_000)]));
-        let [first, second] = beside;
-        let names = if self.experiment.before.is_some() {
-            let names = [words.yours_now, words.before].into_iter().zip(&self.lines);
-            names
-                .map(|(name, it)| format!("{name}: {}", it.0.name))
-                .collect()
-        } else {
-            vec![words.yours_now.to_owned(), first, second]
-        };
-        names.into_iter().zip(&self.lines)
-    }
-
-    /// What the sentence says.
-    pub fn headline(&self) -> String {
-        let Some(now) = self.now() else {
+impl ElectionReport {
+    fn headline(&self) -> String {
+        if self.is_empty() {
             return String::new();
-        };
-        let half = now.took.quantile(0.5);
-        if half.is_finite() {
-            let half = words::span((half * 1_000.0) as u64);
-            words::elections().half.with([&half])
-        } else {
-            words::experiment().half_never.to_owned()
+        }
+        match format_failover(self.current.times_ms.quantile(0.5)) {
+            Some(median) => words::elections().half.with([&median]),
+            None => words::experiment().half_never.to_owned(),
         }
     }
 
-    /// How it compares with what was there before, once all runs are over.
-    pub fn difference(&self) -> Option<String> {
-        let [(_, now), (_, before)] = &self.lines[..] else {
-            return None;
-        };
-        let (now, before, words) = (&now.took, &before.took, words::elections());
-        if now.values().len().min(before.values().len()) < RUNS {
+    /// Compares the median with that of the baseline, once both are complete.
+    fn comparison(&self) -> Option<String> {
+        let (baseline_timing, baseline) = self.parameters.baseline.zip(self.references.first())?;
+        if !self.current.is_complete || !baseline.is_complete {
             return None;
         }
-        let change = now.compare(before, Some(0.5));
-        let percent = words::decimal((change.times - 1.0).abs() * 100.0, 0);
-        Some(match change.times {
-            _ if !change.is_clear() => words.same.to_owned(),
-            times if times < 1.0 => self.shorter(&percent),
-            times if times.is_finite() => words.more_time.with([&percent]),
+        let words = words::elections();
+        let ratio = self
+            .current
+            .times_ms
+            .ratio_to(&baseline.times_ms, Statistic::MEDIAN);
+        let percent = words::decimal(percent_change(ratio.value), 0);
+        let risks_spurious_elections =
+            self.parameters.timing.election_timeout.0 < baseline_timing.election_timeout.0;
+        Some(match ratio.value {
+            _ if !ratio.is_significant() => words.same.to_owned(),
+            ..1.0 if risks_spurious_elections => {
+                [&words.less.with([&percent]), " ", words.hasty].concat()
+            }
+            ..1.0 => words.less.with([&percent]),
+            value if value.is_finite() => words.more_time.with([&percent]),
             _ => words::experiment().half_never.to_owned(),
         })
     }
 
-    /// What short timeouts win, and what they cost.
-    fn shorter(&self, percent: &str) -> String {
-        let (words, Experiment { now, before }) = (words::elections(), self.experiment);
-        let less = words.less.with([&percent]);
-        let is_hasty = before.is_some_and(|it| now.election_timeout.0 < it.election_timeout.0);
-        if is_hasty {
-            [&less, " ", words.hasty].concat()
-        } else {
-            less
-        }
-    }
-
-    /// After how many milliseconds which part of the crashes is over, as comma-separated values.
-    pub fn table(&self) -> String {
-        let named: Vec<(String, &Measured)> = self.named().collect();
-        let mut text = String::from("%");
-        for (name, _) in &named {
-            let _ = write!(text, ",{}", raftworks_view::escape::csv(name));
-        }
-        for percent in 1..=100_u32 {
-            let _ = write!(text, "\n{percent}");
-            for (_, (_, outcome)) in &named {
-                let ms = outcome.took.quantile(f64::from(percent) / 100.0);
-                text.push(',');
-                text += &cell(ms);
-            }
-        }
-        text + "\n"
-    }
-
-    /// How many elections are over after how long: a curve for each line, the reader's first, and
-    /// what was published as circles.
-    pub fn chart(&self, size: (f64, f64)) -> Chart {
-        let curves = self.named();
-        let curves = curves.map(|(name, (line, outcome))| Curve::of(name, line, outcome));
-        // On a phone there is room for the names of two.
-        let most = if size.0 < NARROW { 2 } else { 3 };
-        let curves: Vec<Curve<'_>> = curves.take(most).collect();
-        let scale = Scale::times(&TICKS, Unit::Ms);
+    fn curves(&self) -> Vec<CdfCurve<'_>> {
         let words = words::elections();
-        shares(words.over_after, words.paper, &curves, &scale, size)
+        let results = std::iter::once(&self.current).chain(&self.references);
+        let names: Vec<String> = if self.parameters.baseline.is_some() {
+            let roles = [words.yours_now, words.before]
+                .into_iter()
+                .zip(results.clone());
+            roles
+                .map(|(role, it)| format!("{role}: {}", it.case.name))
+                .collect()
+        } else {
+            let ranges = REFERENCE_RANGES_MS.map(|(min_ms, max_ms)| {
+                words.from_to.with([&min_ms, &words::span(max_ms * 1_000)])
+            });
+            std::iter::once(words.yours_now.to_owned())
+                .chain(ranges)
+                .collect()
+        };
+        results
+            .zip(names)
+            .map(|(it, name)| it.curve(name))
+            .collect()
     }
 }
 
-/// What is measured of a setting.
-fn crashes(timing: Timing) -> Line {
-    crash(timing, timing.heartbeat())
+impl ExperimentReport for ElectionReport {
+    fn chart(&self, size: ChartSize) -> Option<Chart> {
+        let mut curves = self.curves();
+        if size.0 < NARROW_WIDTH {
+            curves.truncate(2);
+        }
+        let words = words::elections();
+        Some(cdf_chart(
+            words.over_after,
+            words.paper,
+            &curves,
+            &time_scale(),
+            size,
+        ))
+    }
+
+    /// Writes a row for each percentile and a column for each curve.
+    fn to_csv(&self) -> String {
+        let curves = self.curves();
+        let names = curves.iter().map(|curve| curve.name.as_str());
+        let mut csv = CsvWriter::with_header(std::iter::once("%").chain(names));
+        for percent in 1..=100_u32 {
+            let fraction = f64::from(percent) / 100.0;
+            csv.labeled_row(
+                &percent.to_string(),
+                curves.iter().map(|it| it.sample.quantile(fraction)),
+            );
+        }
+        csv.finish()
+    }
+
+    fn is_empty(&self) -> bool {
+        self.current.seeds.is_empty()
+    }
 }
 
-/// The command that measures the same.
-pub fn command(timing: Timing) -> String {
-    let ((from, to), heartbeat) = (timing.election_timeout, timing.heartbeat());
-    let (trip, disk) = (timing.round_trip, timing.disk);
-    format!(
-        "raftworks plan timeouts --round-trip {trip}us --disk {disk}us --heartbeat {heartbeat}us --election-timeout {from}us..{to}us"
-    )
+fn time_scale() -> AxisScale {
+    AxisScale::logarithmic(&TICKS_MS, AxisUnit::Milliseconds)
 }
 
-/// A leader says that it is there so often that two of three times may be lost.
-fn heartbeat(timing: Timing) -> u64 {
-    timing.election_timeout.0 / 3
-}
-
-/// What makes the reader's own cluster wait like that, and its leader speak so often.
-pub(crate) fn wait(election_timeout: Span, heartbeat: u64) -> Vec<Action> {
-    vec![
-        Action::Switch(Setting::Heartbeat(heartbeat)),
-        Action::Switch(Setting::ElectionTimeout(election_timeout)),
-    ]
-}
-
-/// The same for a setting.
-pub fn actions(timing: Timing) -> Vec<Action> {
-    let (from, to) = timing.election_timeout;
-    wait(Span::between(from, to), heartbeat(timing))
+/// Formats a failover time, or returns `None` if no leader was elected.
+fn format_failover(ms: f64) -> Option<String> {
+    ms.is_finite().then(|| words::span((ms * 1_000.0) as u64))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::worker::{Measures, measure};
+    use crate::experiment::{Runner, report_of};
 
-    /// Measures everything, without anybody's help.
-    fn measured(experiment: Experiment) -> Results {
-        let mut measuring = Measuring::default();
-        measure(&mut measuring, &experiment);
-        measuring.results()
+    const SIZE: ChartSize = (800.0, 600.0);
+
+    fn compared_with_paper(timing: ElectionTiming) -> ElectionLab {
+        let baseline = Some(ElectionTiming::PAPER);
+        ElectionLab(ElectionParameters { timing, baseline })
     }
 
     #[test]
-    fn every_setting_can_be_measured() {
-        for dial in DIALS {
-            for &us in dial.steps() {
-                let timing = dial.set(Timing::PAPER, us);
-                assert_eq!(dial.of(timing), us);
-                assert!(crashes(timing).scenario().is_ok(), "{dial:?} {us}");
-                let settings = actions(timing);
-                assert_eq!(settings.len(), 2);
+    fn every_slider_position_gives_a_valid_scenario() {
+        for slider in TimingSlider::ALL {
+            for &us in slider.steps_us() {
+                let timing = slider.set(ElectionTiming::PAPER, us);
+                assert_eq!(slider.value_us(timing), us);
+                let lab = compared_with_paper(timing);
+                assert!(lab.cases()[0].series(None).is_ok(), "{slider:?} {us}");
+                assert_eq!(lab.actions().len(), 2);
             }
-            assert!(dial.steps().contains(&dial.of(Timing::PAPER)), "{dial:?}");
+            let default_us = slider.value_us(ElectionTiming::PAPER);
+            assert!(slider.steps_us().contains(&default_us), "{slider:?}");
         }
     }
 
     #[test]
-    fn the_chart_shows_what_was_measured() {
-        let results = measured(Experiment::default());
-        assert_eq!(results.runs(), RUNS);
-        assert!(results.headline().starts_with("Half of the time"));
-        let drawn = results.chart((800.0, 600.0)).drawing;
-        assert_eq!(drawn.matches("class=\"dot\"").count(), 6);
-        assert!(!drawn.contains("NaN") && !drawn.contains("inf"), "{drawn}");
-        // What is not measured yet is not there.
-        let nothing = Results::default();
-        assert_eq!((nothing.runs(), nothing.headline()), (0, String::new()));
+    fn the_report_is_empty_at_first_and_then_shows_the_published_values() {
+        let lab = ElectionLab::default();
+        let mut runner = Runner::new(lab.into());
+        let report = runner.evaluation().report.clone().unwrap();
+        assert!(report.is_empty() && report.headline().is_empty());
+        let report = runner.run_to_completion().report.clone().unwrap();
+        let status = lab.status(Some(&report), runner.progress());
+        assert_eq!(
+            (status.text.as_str(), status.is_finished),
+            ("1000 crashes", true)
+        );
+        assert!(report.headline().starts_with("Half of the time"));
+        let drawing = report.chart(SIZE).unwrap().drawing;
+        assert_eq!(drawing.matches("class=\"dot\"").count(), 6);
+        assert!(
+            !drawing.contains("NaN") && !drawing.contains("inf"),
+            "{drawing}"
+        );
     }
 
     #[test]
-    fn two_settings_are_compared() {
-        let before = Some(Timing::PAPER);
-        let same = measured(Experiment {
-            before,
-            ..Experiment::default()
-        });
-        assert_eq!(same.difference().unwrap(), words::elections().same);
-        let now = Dial::Shortest.set(Timing::PAPER, 50_000);
-        let results = measured(Experiment { now, before });
-        let difference = results.difference().unwrap();
+    fn a_timing_is_compared_with_the_baseline() {
+        let lab = compared_with_paper(ElectionTiming::PAPER);
+        let unchanged = report_of::<ElectionLab>(lab).unwrap();
+        assert_eq!(unchanged.comparison().unwrap(), words::elections().same);
         assert!(
-            difference.contains(" % shorter") && difference.ends_with(words::elections().hasty)
+            lab.command()
+                .contains("--election-timeout 150000us..300000us")
         );
-        let drawn = results.chart((800.0, 600.0)).drawing;
-        assert_eq!(drawn.matches("class=\"curve").count(), 2);
-        let table = results.table();
-        assert!(table.starts_with("%,yours: 50ms..200ms,before: 150ms..300ms\n1,"));
-        assert_eq!(table.lines().count(), 101);
-        assert!(command(Timing::PAPER).contains("--election-timeout 150000us..300000us"));
+        let timing = TimingSlider::MinTimeout.set(ElectionTiming::PAPER, 50_000);
+        let report = report_of::<ElectionLab>(compared_with_paper(timing)).unwrap();
+        let comparison = report.comparison().unwrap();
+        assert!(
+            comparison.contains(" % shorter") && comparison.ends_with(words::elections().hasty)
+        );
+        let drawing = report.chart(SIZE).unwrap().drawing;
+        assert_eq!(drawing.matches("class=\"curve").count(), 2);
+        let csv = report.to_csv();
+        assert!(csv.starts_with("%,yours: 50ms..200ms,before: 150ms..300ms\n1,"));
+        assert_eq!(csv.lines().count(), 101);
+    }
+
+    #[test]
+    fn lost_and_reordered_batches_do_not_change_the_report() {
+        let mut runner = Runner::new(ElectionLab::default().into());
+        while let Some(first) = runner.next_batch(30) {
+            let [_lost, third] = [(); 2].map(|()| runner.next_batch(30));
+            for batch in third.into_iter().chain([first]) {
+                runner.record(batch.run());
+            }
+        }
+        assert_eq!(
+            runner.evaluation().report,
+            report_of::<ElectionLab>(ElectionLab::default())
+        );
+        // Cached trials are not run again.
+        runner.set_experiment(compared_with_paper(ElectionTiming::PAPER).into());
+        assert_eq!(runner.next_batch(1), None);
+        assert!(
+            runner
+                .evaluation()
+                .report
+                .as_ref()
+                .unwrap()
+                .current
+                .is_complete
+        );
     }
 }

@@ -1,135 +1,124 @@
-//! One of the crashes that were measured, to be watched: the chart has marks on the reader's
-//! curve, and every other place of it leads to a crash, too.
+//! Maps points of the chart to measured crashes, so that the user can replay them.
 
 use raftworks_sim::{Scenario, Time};
-
-use super::{Results, TICKS};
-use crate::experiment::charts::{Field, Scale, Unit};
-use crate::failover::words;
 use raftworks_view::picture::Point;
 
-/// Which crashes have a mark: one that is as long as half of them at most, and the longest.
-const MARKED: [f64; 2] = [0.5, 1.0];
+use super::{ElectionReport, format_failover, time_scale};
+use crate::experiment::charts::{CdfPlot, ChartSize};
+use crate::failover::words;
 
-/// A place in the chart that leads to a crash.
+/// The quantiles that get a marker: the median and the maximum.
+const MARKED_QUANTILES: [f64; 2] = [0.5, 1.0];
+
+/// A button on the user's curve that replays a crash.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Mark {
-    /// The place.
+pub struct CrashMarker {
+    /// The position in the chart.
     pub at: Point,
-    /// The crash.
-    pub run: u64,
-    /// What can be watched there.
-    pub summary: String,
+    /// The seed of the run.
+    pub seed: u64,
+    /// The accessible name.
+    pub label: String,
 }
 
-/// A crash as it is played.
+/// A measured crash, ready to be played.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Watched {
-    /// The scenario, with its seed.
+pub struct CrashReplay {
+    /// The scenario, with its seed and title set.
     pub scenario: Scenario,
-    /// When the leader is gone.
-    pub gone: Time,
+    /// The time from which the failover was measured.
+    pub crash_time: Time,
 }
 
-impl Results {
-    /// The crash that left the cluster without a leader for about so many milliseconds.
-    fn run_of(&self, ms: f64) -> Option<u64> {
-        let place = self.now()?.took.run_near(ms)?;
-        self.over.get(place as usize).map(|run| *run as u64)
-    }
-
-    /// The marks in a chart of this size.
-    pub fn marks(&self, size: (f64, f64)) -> Vec<Mark> {
-        let scale = Scale::times(&TICKS, Unit::Ms);
-        let field = Field::new(&scale, size);
-        let took = self.now().map(|now| &now.took);
-        let marks = took.into_iter().flat_map(|took| {
-            MARKED.into_iter().filter_map(|part| {
-                let ms = took.quantile(part);
-                Some(Mark {
-                    at: field.at(ms, part),
-                    run: self.run_of(ms)?,
-                    summary: watch(ms),
-                })
+impl ElectionReport {
+    /// Returns the markers for a chart of this size.
+    pub fn markers(&self, size: ChartSize) -> Vec<CrashMarker> {
+        let (words, scale) = (words::elections(), time_scale());
+        let plot = CdfPlot::new(&scale, size);
+        let marker = |fraction| {
+            let ms = self.current.times_ms.quantile(fraction);
+            let label = format_failover(ms).map(|time| words.watch_one.with([&time]));
+            Some(CrashMarker {
+                seed: self.nearest_seed(ms)?,
+                at: plot.point(ms, fraction),
+                label: label.unwrap_or_else(|| words.watch_never.to_owned()),
             })
-        });
-        marks.collect()
+        };
+        MARKED_QUANTILES.into_iter().filter_map(marker).collect()
     }
 
-    /// The crash whose length belongs to this place, counted from the left of a chart of this
-    /// size.
-    pub fn run_at(&self, size: (f64, f64), x: f64) -> Option<u64> {
-        let scale = Scale::times(&TICKS, Unit::Ms);
-        self.run_of(Field::new(&scale, size).value_at(x))
+    /// Returns the seed of the run whose failover time is closest to an x coordinate.
+    pub fn seed_at(&self, size: ChartSize, x: f64) -> Option<u64> {
+        self.nearest_seed(CdfPlot::new(&time_scale(), size).value_at(x))
     }
 
-    /// A crash, to be played.
-    pub fn watched(&self, run: u64) -> Option<Watched> {
-        let (line, _) = self.lines.first()?;
-        let scenario = line.scenario().ok()?;
-        let (ms, _) = line.run(&scenario, run);
-        let mut scenario = Scenario::clone(&scenario);
-        scenario.seed = run;
-        scenario.title = title(ms);
-        let gone = Time(line.gone_us(run));
-        Some(Watched { scenario, gone })
+    /// Prepares the run with this seed for playback.
+    pub fn replay(&self, seed: u64) -> Option<CrashReplay> {
+        let (words, case) = (words::elections(), &self.current.case);
+        let series = case.series(None).ok()?;
+        let failover_ms = *series.probe.run(&series.scenario, seed).first()?;
+        let title = format_failover(failover_ms).map(|time| words.without.with([&time]));
+        let mut scenario = Scenario::clone(&series.scenario);
+        scenario.seed = seed;
+        scenario.title = title.unwrap_or_else(|| words.without_end.to_owned());
+        Some(CrashReplay {
+            scenario,
+            crash_time: case.crash_time(seed),
+        })
     }
-}
 
-fn span(ms: f64) -> Option<String> {
-    let us = ms.is_finite().then_some((ms * 1_000.0) as u64)?;
-    Some(words::span(us))
-}
-
-fn watch(ms: f64) -> String {
-    let words = words::elections();
-    span(ms).map_or(words.watch_never.to_owned(), |ms| {
-        words.watch_one.with([&ms])
-    })
-}
-
-fn title(ms: f64) -> String {
-    let words = words::elections();
-    span(ms).map_or(words.without_end.to_owned(), |ms| words.without.with([&ms]))
+    fn nearest_seed(&self, failover_ms: f64) -> Option<u64> {
+        let run = self.current.times_ms.nearest_run(failover_ms)?;
+        self.current.seeds.get(run).copied()
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Experiment, Measuring};
-    use crate::worker::{Measures, measure};
-    use raftworks_sim::Run;
     use std::sync::Arc;
 
+    use raftworks_sim::Run;
+
+    use super::*;
+    use crate::experiment::{Runner, report_of};
+    use crate::failover::elections::ElectionLab;
+
+    const SIZE: ChartSize = (800.0, 600.0);
+
     #[test]
-    fn each_place_of_the_curve_leads_to_a_crash_that_took_so_long() {
-        let mut measuring = Measuring::default();
-        measuring.want(&Experiment::default());
-        assert_eq!(measuring.results().marks((800.0, 600.0)), []);
-        // Somebody else measures the first ones, and is not done yet.
-        measuring.next(500);
-        let some = crate::failover::lines::work(&measuring.next(10).unwrap()).unwrap();
-        assert!(measuring.hear(&some));
-        let marks = measuring.results().marks((800.0, 600.0));
-        assert!(marks.iter().all(|mark| (500..510).contains(&mark.run)));
-        measure(&mut measuring, &Experiment::default());
-        let (results, size) = (measuring.results(), (800.0, 600.0));
-        let marks = results.marks(size);
-        let [half, longest] = &marks[..] else {
-            panic!("{marks:?}");
+    fn markers_refer_to_finished_runs_only() {
+        let mut runner = Runner::new(ElectionLab::default().into());
+        let markers = |runner: &mut Runner<ElectionLab>| {
+            runner.evaluation().report.as_ref().unwrap().markers(SIZE)
         };
-        assert!(half.at.x < longest.at.x && half.at.y > longest.at.y);
-        assert_eq!(results.run_at(size, longest.at.x), Some(longest.run));
-        assert_eq!(results.run_at(size, 1e6), Some(longest.run));
-        // The leader is gone for as long as was measured.
-        let watched = results.watched(longest.run).unwrap();
-        let all = &results.now().unwrap().took;
-        let took_us = (all.quantile(1.0) * 1_000.0) as u64;
-        let seed = watched.scenario.seed;
-        let mut run = Run::new(Arc::new(watched.scenario), seed);
-        let leads = |run: &Run| run.world().leader().is_some();
-        run.seek_time(watched.gone);
-        assert!(!leads(&run) && !run.world().hosts()[0].is_up());
-        run.seek_time(watched.gone.after_us(took_us + 1_000));
-        assert!(leads(&run));
+        assert_eq!(markers(&mut runner), []);
+        let [_unfinished, second] = [(); 2].map(|()| runner.next_batch(10).unwrap());
+        runner.record(second.run());
+        let markers = markers(&mut runner);
+        assert_eq!(markers.len(), 2);
+        assert!(markers.iter().all(|marker| (10..20).contains(&marker.seed)));
+    }
+
+    #[test]
+    fn a_replay_takes_as_long_as_was_measured() {
+        let report = report_of::<ElectionLab>(ElectionLab::default()).unwrap();
+        let markers = report.markers(SIZE);
+        let [median, longest] = &markers[..] else {
+            panic!("{markers:?}");
+        };
+        assert!(median.at.x < longest.at.x && median.at.y > longest.at.y);
+        assert_eq!(report.seed_at(SIZE, longest.at.x), Some(longest.seed));
+        assert_eq!(report.seed_at(SIZE, 1e6), Some(longest.seed));
+        let CrashReplay {
+            scenario,
+            crash_time,
+        } = report.replay(longest.seed).unwrap();
+        let failover_us = (report.current.times_ms.quantile(1.0) * 1_000.0) as u64;
+        let seed = scenario.seed;
+        let mut run = Run::new(Arc::new(scenario), seed);
+        run.seek_time(crash_time);
+        assert!(run.world().leader().is_none() && !run.world().hosts()[0].is_up());
+        run.seek_time(crash_time.after_us(failover_us + 1_000));
+        assert!(run.world().leader().is_some());
     }
 }

@@ -1,4 +1,4 @@
-//! The laboratory in which the reader's own run is measured.
+//! Messages of the performance lab.
 
 #![allow(missing_docs, reason = "the fields are messages")]
 
@@ -8,8 +8,8 @@ mod en;
 use raftworks_view::words::{Language, language};
 pub(crate) use raftworks_view::words::{decimal, problem};
 
-use crate::experiment::critical_path::{Limit, Part};
-use crate::experiment::metric::Measure;
+use crate::experiment::critical_path::{Bottleneck, DelaySource};
+use crate::experiment::metric::Metric;
 pub(crate) use crate::experiment::words::{experiment, measured};
 
 use crate::text::Text;
@@ -71,35 +71,35 @@ pub struct Measuring {
     pub no_list: &'static str,
 }
 
-texts_of! { Bottlenecks(Text<1>) for Part {
-    clients: Part::Clients,
-    network: Part::Network,
-    bandwidth: Part::Bandwidth,
-    leader_disk: Part::LeaderDisk,
-    disks: Part::Disks,
-    state_machine: Part::StateMachine,
-    turn: Part::Turn,
-    timer: Part::Timer,
-    pauses: Part::Pauses,
+texts_of! { Bottlenecks(Text<1>) for DelaySource {
+    clients: DelaySource::Clients,
+    network: DelaySource::Network,
+    bandwidth: DelaySource::Bandwidth,
+    leader_disk: DelaySource::LeaderDisk,
+    disks: DelaySource::Disks,
+    state_machine: DelaySource::StateMachine,
+    turn: DelaySource::Stalls,
+    timer: DelaySource::Timer,
+    pauses: DelaySource::Idle,
 } }
 
-texts_of! { Medians(Text<1>) for Measure {
-    without_leader: Measure::WithoutLeader,
-    latency: Measure::Latency,
-    throughput: Measure::Throughput,
-    elections: Measure::Elections,
-    messages: Measure::Messages,
+texts_of! { Medians(Text<1>) for Metric {
+    without_leader: Metric::Failover,
+    latency: Metric::Latency,
+    throughput: Metric::Throughput,
+    elections: Metric::Elections,
+    messages: Metric::Messages,
 } }
 
-/// The sentence that says what was measured, in the middle.
-pub fn answers(measure: Measure) -> Text<1> {
-    measuring().answers.of(measure)
+/// Returns the headline for a metric, with a placeholder for its median or mean.
+pub fn answers(metric: Metric) -> Text<1> {
+    measuring().answers.of(metric)
 }
 
-/// What holds a cluster back.
-pub fn limit(limit: &Limit) -> String {
-    let percent = decimal(limit.share * 100.0, 0);
-    measuring().limits.of(limit.part).with([&percent])
+/// Describes a bottleneck.
+pub fn bottleneck(bottleneck: &Bottleneck) -> String {
+    let percent = decimal(bottleneck.share * 100.0, 0);
+    measuring().limits.of(bottleneck.source).with([&percent])
 }
 
 /// Returns the messages in the current language.

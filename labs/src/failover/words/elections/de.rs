@@ -4,7 +4,7 @@ use super::Elections;
 use crate::text::text;
 
 pub(super) const ELECTIONS: Elections = Elections {
-    elections: "Wie lange ohne Leader?",
+    question: "Wie lange ohne Leader?",
     crashes: text("{0} Abstürze"),
     half: text("In der Hälfte der Fälle ist nach {0} ein neuer Leader da."),
     chance: "Der Zufall macht es schnell. Warten alle gleich lang, fragen alle zugleich, und niemand bekommt eine Mehrheit. Kurze Timeouts sind auch schnell, aber dann verliert ein guter Leader sein Amt, weil ein Heartbeat sich verspätet.",

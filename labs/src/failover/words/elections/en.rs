@@ -4,7 +4,7 @@ use super::Elections;
 use crate::text::text;
 
 pub(super) const ELECTIONS: Elections = Elections {
-    elections: "How long without a leader?",
+    question: "How long without a leader?",
     crashes: text("{0} crashes"),
     half: text("Half of the time, there is a new leader within {0}."),
     chance: "Chance makes it fast. When all wait equally long, they all ask at once, and nobody gets a majority. Short timeouts are fast, too, but then a heartbeat that is only late costs a good leader its place.",

@@ -10,7 +10,7 @@ use crate::text::Text;
 /// The messages of the election lab.
 pub struct Elections {
     /// How long a cluster is without a leader.
-    pub elections: &'static str,
+    pub question: &'static str,
     /// So many crashes.
     pub crashes: Text<1>,
     /// After how long half of the elections are over.

@@ -1,11 +1,11 @@
-//! The laboratory of timeouts.
+//! Messages of the timeout lab.
 
 mod de;
 mod en;
 
 use raftworks_view::words::{Language, language};
 
-use crate::failover::timeouts::Field;
+use crate::failover::timeouts::ConditionField;
 use crate::text::Text;
 
 /// The texts of this file.
@@ -31,11 +31,11 @@ pub struct Timeouts {
     pub how: &'static str,
 }
 
-texts_of! { Fields(&'static str) for Field {
-    round_trip: Field::RoundTrip,
-    slow_round_trip: Field::SlowRoundTrip,
-    disk: Field::Disk,
-    heartbeat: Field::Heartbeat,
+texts_of! { Fields(&'static str) for ConditionField {
+    round_trip: ConditionField::RoundTrip,
+    slow_round_trip: ConditionField::RoundTripP99,
+    disk: ConditionField::Disk,
+    heartbeat: ConditionField::Heartbeat,
 } }
 
 /// Returns the messages in the current language.

@@ -1,0 +1,83 @@
+//! The output of `raftworks bench --preset`, which compares results with published ones.
+
+use raftworks_labs::experiment::statistics::Statistic;
+use raftworks_labs::failover::case::{Agreement, FailoverResults};
+use raftworks_labs::failover::reproduction::ReproductionReport;
+use serde_json::Value;
+
+use crate::lab::printer::{PrintableReport, TextReport, rounded, sample_record, statistic_name};
+
+impl PrintableReport for ReproductionReport {
+    fn text(&self) -> TextReport {
+        // There is one column for each statistic that was published for any case.
+        let mut statistics = Vec::new();
+        for published in self.results.iter().flat_map(|it| &it.case.published) {
+            if !statistics.contains(&published.statistic) {
+                statistics.push(published.statistic);
+            }
+        }
+        let mut headings = vec!["Setting".to_owned()];
+        headings.extend(
+            statistics
+                .iter()
+                .map(|it| format!("{} (ms)", statistic_name(*it))),
+        );
+        headings.push("Result".to_owned());
+        let mut rows = vec![headings];
+        rows.extend(self.results.iter().map(|results| row(results, &statistics)));
+        TextReport {
+            title: "Failover time, with published values in parentheses".to_owned(),
+            rows,
+            notes: Vec::new(),
+        }
+    }
+
+    fn records(&self) -> Vec<Value> {
+        self.results.iter().map(record).collect()
+    }
+
+    /// Passes if no result differs and at least one was compared.
+    fn verdict(&self) -> Option<(bool, String)> {
+        let (matched, differed) = (
+            self.count(Agreement::Matches),
+            self.count(Agreement::Differs),
+        );
+        let skipped = self.results.len() - matched - differed;
+        let summary = format!("{matched} matched, {differed} differed, {skipped} not compared");
+        Some((differed == 0 && matched > 0, summary))
+    }
+}
+
+fn row(results: &FailoverResults, statistics: &[Statistic]) -> Vec<String> {
+    let mut row = vec![results.case.name.clone()];
+    row.extend(statistics.iter().map(|&statistic| {
+        let simulated = results.times_ms.get(statistic);
+        match results.case.published_ms(statistic) {
+            Some(published) => format!("{simulated:.0} ({published:.0})"),
+            None => format!("{simulated:.0}"),
+        }
+    }));
+    row.push(agreement_name(results.agreement()).to_owned());
+    row
+}
+
+fn record(results: &FailoverResults) -> Value {
+    let published = results.case.published.iter();
+    let published = published.map(|it| (statistic_name(it.statistic), it.ms.into()));
+    let mut record = sample_record(&results.times_ms, Statistic::MEDIAN);
+    record["settings"] = results.case.name.as_str().into();
+    record["runs"] = results.times_ms.run_count().into();
+    record["messages"] = rounded(results.mean_messages);
+    record["published"] = Value::Object(published.collect());
+    record["verdict"] = agreement_name(results.agreement()).into();
+    record
+}
+
+fn agreement_name(agreement: Agreement) -> &'static str {
+    match agreement {
+        Agreement::Matches => "matches",
+        Agreement::Differs => "differs",
+        Agreement::TooFewRuns => "too few runs",
+        Agreement::NotPublished => "not published",
+    }
+}

@@ -1,0 +1,227 @@
+//! One configuration of a failover experiment, and its results.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use raftworks_sim::scenario::ParseError;
+use raftworks_sim::{Scenario, Span, Time};
+
+use crate::experiment::charts::CdfCurve;
+use crate::experiment::outage::{ElectionEnd, heartbeat_phase};
+use crate::experiment::statistics::{Sample, Statistic};
+use crate::experiment::{Probe, Series, SeriesResults, TrialSource};
+
+/// The number of crashes that are simulated for an [`ElectionTiming`], as in the paper.
+pub const CRASHES: u64 = 1_000;
+
+/// The geometric standard deviation of disk latency, fitted to Figure 16.
+const DISK_SPREAD: f64 = 2.13;
+
+/// The shortest and the longest election timeout, in microseconds.
+pub type TimeoutRange = (u64, u64);
+
+/// The times that determine how long an election takes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ElectionTiming {
+    /// The range of the randomized election timeout.
+    pub election_timeout: TimeoutRange,
+    /// The mean round-trip time between servers.
+    pub round_trip_us: u64,
+    /// The median latency of a disk write.
+    pub disk_us: u64,
+}
+
+impl ElectionTiming {
+    /// The paper's setup. Its disk latency was not published, and is fitted to Figure 16.
+    pub const PAPER: ElectionTiming = ElectionTiming {
+        election_timeout: (150_000, 300_000),
+        round_trip_us: 250,
+        disk_us: 2_780,
+    };
+
+    /// Returns the heartbeat interval that the paper uses: half of the shortest timeout.
+    pub fn paper_heartbeat_us(self) -> u64 {
+        self.election_timeout.0 / 2
+    }
+
+    /// Builds the paper's experiment, with enough time for at least ten rounds of elections.
+    pub fn case(self, heartbeat_us: u64) -> FailoverCase {
+        let limit_s = (10 * self.election_timeout.1 / 1_000_000).max(20);
+        self.case_with_time_limit(heartbeat_us, limit_s)
+    }
+
+    /// Builds the paper's experiment: the leader of five servers crashes, and the logs of two of
+    /// the others are too short for them to win.
+    pub(crate) fn case_with_time_limit(self, heartbeat_us: u64, limit_s: u64) -> FailoverCase {
+        let (min, max) = self.election_timeout;
+        let (fast, slow) = (self.round_trip_us / 5, (self.round_trip_us * 4).div_ceil(5));
+        let disk = self.disk_us as f64;
+        let (fast_disk, slow_disk) = (disk / DISK_SPREAD, disk * DISK_SPREAD);
+        FailoverCase {
+            name: Span::between(min, max).to_string(),
+            text: format!(
+                "servers 5\nuntil {limit_s}s\nelection-timeout {min}us..{max}us\n\
+                 heartbeat {heartbeat_us}us\nlatency {fast}us..{slow}us\n\
+                 disk {fast_disk:.0}us~{slow_disk:.0}us\n\
+                 log 1: 1 1 1 1 1 term 1\nlog 2: 1 term 1\nlog 3: 1 1 term 1\nlog 4: 1 1 1 term 1\n\
+                 log 5: 1 1 1 1 term 1\nat 0s crash 1\n"
+            ),
+            runs: CRASHES,
+            crash_window_us: heartbeat_us,
+            end: ElectionEnd::AllFollowing,
+            published: Vec::new(),
+        }
+    }
+}
+
+/// One configuration of a failover experiment, which is one curve in a chart.
+#[derive(Clone, PartialEq, Debug)]
+pub struct FailoverCase {
+    /// The label in reports.
+    pub name: String,
+    /// The text of a scenario that starts without a leader.
+    pub text: String,
+    /// The usual number of runs.
+    pub runs: u64,
+    /// See [`Probe::FirstElection`].
+    pub crash_window_us: u64,
+    /// The event that ends the failover.
+    pub end: ElectionEnd,
+    /// The results to compare with.
+    pub published: Vec<PublishedValue>,
+}
+
+/// A published statistic of the failover time.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct PublishedValue {
+    /// The statistic.
+    pub statistic: Statistic,
+    /// Its value.
+    pub ms: f64,
+    /// The largest relative deviation that counts as a match.
+    pub tolerance: f64,
+}
+
+impl FailoverCase {
+    /// Returns the trials for these seeds, or by default for the usual number of runs.
+    pub fn series(&self, seeds: Option<&Range<u64>>) -> Result<Series, ParseError> {
+        Ok(Series {
+            scenario: Arc::new(Scenario::parse(&self.text)?),
+            probe: Probe::FirstElection {
+                end: self.end,
+                crash_window_us: self.crash_window_us,
+            },
+            seeds: seeds.cloned().unwrap_or(0..self.runs),
+        })
+    }
+
+    /// Returns the time from which the failover is measured in the run with this seed.
+    pub fn crash_time(&self, seed: u64) -> Time {
+        Time((heartbeat_phase(seed) * self.crash_window_us as f64) as u64)
+    }
+
+    /// Returns the published value of a statistic, in milliseconds.
+    pub fn published_ms(&self, statistic: Statistic) -> Option<f64> {
+        let mut published = self.published.iter();
+        published
+            .find(|it| it.statistic == statistic)
+            .map(|it| it.ms)
+    }
+}
+
+/// The results of a [`FailoverCase`] so far.
+#[derive(Clone, PartialEq, Debug)]
+pub struct FailoverResults {
+    /// The case.
+    pub case: FailoverCase,
+    /// The failover time of each finished run.
+    pub times_ms: Sample,
+    /// The seed of each finished run, by its index in `times_ms`.
+    pub seeds: Vec<u64>,
+    /// The mean number of messages per failover.
+    pub mean_messages: f64,
+    /// Whether all runs have finished.
+    pub is_complete: bool,
+}
+
+/// The outcome of comparing results with the published ones.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Agreement {
+    /// All statistics are within their tolerances.
+    Matches,
+    /// At least one statistic is outside its tolerance.
+    Differs,
+    /// There are fewer than half of the usual runs.
+    TooFewRuns,
+    /// There is nothing to compare with.
+    NotPublished,
+}
+
+impl FailoverResults {
+    /// Requests the trials of each case. Returns `None` if a case's scenario is invalid.
+    pub fn request(
+        cases: Vec<FailoverCase>,
+        seeds: Option<&Range<u64>>,
+        trials: &mut dyn TrialSource,
+    ) -> Option<Vec<FailoverResults>> {
+        let series = cases.iter().map(|case| case.series(seeds).ok());
+        let results = trials.results(&series.collect::<Option<Vec<Series>>>()?);
+        let cases = cases.into_iter().zip(&results);
+        Some(
+            cases
+                .map(|(case, results)| FailoverResults::new(case, results))
+                .collect(),
+        )
+    }
+
+    fn new(case: FailoverCase, results: &SeriesResults) -> FailoverResults {
+        let (mut seeds, mut times_ms, mut total_messages) = (Vec::new(), Vec::new(), 0.0);
+        for (seed, values) in results.trials() {
+            if let [time_ms, messages] = *values {
+                seeds.push(seed);
+                times_ms.push(time_ms);
+                total_messages += messages;
+            }
+        }
+        FailoverResults {
+            case,
+            times_ms: Sample::new(times_ms),
+            mean_messages: total_messages / seeds.len().max(1) as f64,
+            seeds,
+            is_complete: results.is_complete(),
+        }
+    }
+
+    /// Compares the results with the published ones.
+    pub fn agreement(&self) -> Agreement {
+        let matches = |it: &PublishedValue| {
+            (self.times_ms.get(it.statistic) / it.ms - 1.0).abs() <= it.tolerance
+        };
+        if self.case.published.is_empty() {
+            Agreement::NotPublished
+        } else if (self.seeds.len() as u64) < self.case.runs / 2 {
+            Agreement::TooFewRuns
+        } else if self.case.published.iter().all(matches) {
+            Agreement::Matches
+        } else {
+            Agreement::Differs
+        }
+    }
+
+    /// Returns the curve of the failover times, with the published quantiles.
+    pub(super) fn curve(&self, name: String) -> CdfCurve<'_> {
+        let published = self
+            .case
+            .published
+            .iter()
+            .filter_map(|it| match it.statistic {
+                Statistic::Quantile(fraction) => Some((it.ms, fraction)),
+                Statistic::Mean => None,
+            });
+        CdfCurve {
+            name,
+            sample: &self.times_ms,
+            published: published.collect(),
+        }
+    }
+}

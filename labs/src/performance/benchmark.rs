@@ -1,0 +1,259 @@
+//! Measures a metric for one or more variants of a scenario, all with the same seeds.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use super::{format_change, samples_to_csv, words};
+use crate::experiment::charts::{
+    AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, SweepPoint, cdf_chart, heatmap, sweep_chart,
+};
+use crate::experiment::critical_path::Bottleneck;
+use crate::experiment::metric::Metric;
+use crate::experiment::statistics::{Ratio, Sample};
+use crate::experiment::variant::{ScenarioVariant, SweepParameter};
+use crate::experiment::{
+    Experiment, ExperimentReport, LabSummary, Probe, Series, SeriesResults, TrialSource,
+};
+
+/// The experiment that measures variants of a scenario.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Benchmark {
+    /// The metric to measure.
+    pub metric: Metric,
+    /// The variants. Unless they come from a sweep, the first is the baseline.
+    pub variants: Vec<ScenarioVariant>,
+    /// The parameters of the sweep that produced the variants, if any.
+    pub swept: Vec<SweepParameter>,
+    /// The seeds that each variant is run with.
+    pub seeds: Range<u64>,
+    /// The variants whose bottleneck is needed.
+    pub bottlenecks: BottleneckScope,
+}
+
+/// The variants of a [`Benchmark`] for which to find the bottleneck, which takes extra runs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum BottleneckScope {
+    /// No variant.
+    None,
+    /// The last variant.
+    Last,
+    /// Every variant.
+    All,
+}
+
+/// The results of a [`Benchmark`].
+#[derive(Clone, PartialEq, Debug)]
+pub struct BenchmarkReport {
+    /// The benchmark that was run.
+    pub benchmark: Benchmark,
+    /// The values of each variant.
+    pub samples: Vec<Sample>,
+    /// The bottleneck of each variant, where it is known.
+    pub bottlenecks: Vec<Option<Bottleneck>>,
+}
+
+impl Benchmark {
+    /// Returns whether variants are compared with a baseline.
+    pub fn is_comparison(&self) -> bool {
+        self.swept.is_empty() && self.variants.len() > 1
+    }
+
+    fn find_bottlenecks(&self, trials: &mut dyn TrialSource) -> Vec<Option<Bottleneck>> {
+        let count = self.variants.len();
+        let skipped = match self.bottlenecks {
+            _ if !self.metric.needs_requests() => count,
+            BottleneckScope::None => count,
+            BottleneckScope::Last => count.saturating_sub(1),
+            BottleneckScope::All => 0,
+        };
+        let analyzed = self.variants[skipped..].iter();
+        let series: Vec<Series> = analyzed
+            .map(|it| Bottleneck::series(&it.scenario, &self.seeds))
+            .collect();
+        let mut bottlenecks = vec![None; skipped];
+        bottlenecks.extend(
+            trials
+                .results(&series)
+                .iter()
+                .map(|it| Bottleneck::find(it, self.metric)),
+        );
+        bottlenecks
+    }
+}
+
+impl Experiment for Benchmark {
+    type Report = BenchmarkReport;
+
+    fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<BenchmarkReport> {
+        let series = self.variants.iter().map(|variant| Series {
+            scenario: Arc::clone(&variant.scenario),
+            probe: Probe::Metric(self.metric),
+            seeds: self.seeds.clone(),
+        });
+        let results = trials.results(&series.collect::<Vec<Series>>());
+        // Building samples sorts them, which would be wasted if a later series is incomplete.
+        if !results.iter().all(SeriesResults::is_complete) {
+            return None;
+        }
+        Some(BenchmarkReport {
+            benchmark: self.clone(),
+            samples: results
+                .iter()
+                .filter_map(SeriesResults::complete_sample)
+                .collect(),
+            bottlenecks: self.find_bottlenecks(trials),
+        })
+    }
+}
+
+impl BenchmarkReport {
+    /// Compares a variant with the baseline. Returns `None` for the baseline itself and in a sweep.
+    pub fn ratio_to_baseline(&self, index: usize) -> Option<Ratio> {
+        let baseline = self
+            .samples
+            .first()
+            .filter(|_| self.benchmark.is_comparison() && index > 0)?;
+        Some(
+            self.samples
+                .get(index)?
+                .ratio_to(baseline, self.benchmark.metric.statistic()),
+        )
+    }
+
+    /// Describes the best variant of a sweep, or else the last variant.
+    pub(super) fn summary(&self) -> LabSummary {
+        let (words, last) = (words::measuring(), self.samples.len().saturating_sub(1));
+        let (index, mut details) = if !self.benchmark.swept.is_empty() {
+            let best = self.best_index();
+            let name = &self.benchmark.variants[best].name;
+            (best, words.best_of.with([name, &self.samples.len()]))
+        } else if let Some(ratio) = self.ratio_to_baseline(last) {
+            (last, describe_ratio(&ratio))
+        } else {
+            (last, self.describe_interval(last))
+        };
+        if let Some(Some(bottleneck)) = self.bottlenecks.get(index) {
+            details = [details, words::bottleneck(bottleneck)].join(" ");
+        }
+        LabSummary {
+            headline: self.describe_value(index),
+            details,
+        }
+    }
+
+    fn value(&self, index: usize) -> f64 {
+        self.samples[index].get(self.benchmark.metric.statistic())
+    }
+
+    fn best_index(&self) -> usize {
+        let sign = if self.benchmark.metric.lower_is_better() {
+            1.0
+        } else {
+            -1.0
+        };
+        let costs = (0..self.samples.len()).map(|index| (index, sign * self.value(index)));
+        let best = costs
+            .filter(|(_, cost)| !cost.is_nan())
+            .min_by(|a, b| a.1.total_cmp(&b.1));
+        best.map_or(0, |(index, _)| index)
+    }
+
+    fn describe_value(&self, index: usize) -> String {
+        let metric = self.benchmark.metric;
+        match self.value(index) {
+            value if value.is_nan() => words::measuring().nothing.to_owned(),
+            value if value.is_infinite() => words::experiment().half_never.to_owned(),
+            value => words::answers(metric).with([&AxisUnit::of(metric).format(value)]),
+        }
+    }
+
+    fn describe_interval(&self, index: usize) -> String {
+        let (words, metric) = (words::measuring(), self.benchmark.metric);
+        let (low, high) = self.samples[index].confidence_interval(metric.statistic());
+        let [low, high] = [low, high].map(|value| AxisUnit::of(metric).format(value));
+        if low == high {
+            return words.again_and_again.to_owned();
+        }
+        [words.again_and_again, " ", &words.sure.with([&low, &high])].concat()
+    }
+}
+
+fn describe_ratio(ratio: &Ratio) -> String {
+    let words = words::measuring();
+    match ratio.value {
+        _ if !ratio.is_significant() => words.same.to_owned(),
+        ..1.0 => words.less.with([&format_change(ratio.value)]),
+        _ => words.more.with([&format_change(ratio.value)]),
+    }
+}
+
+impl ExperimentReport for BenchmarkReport {
+    /// Draws a line chart for one swept parameter, a heatmap for two, and CDFs for none.
+    fn chart(&self, size: ChartSize) -> Option<Chart> {
+        let Benchmark {
+            metric,
+            variants,
+            swept,
+            ..
+        } = &self.benchmark;
+        let (unit, statistic) = (AxisUnit::of(*metric), metric.statistic());
+        let parameter_names: Vec<String> = swept.iter().map(SweepParameter::name).collect();
+        let title = words::experiment()
+            .by
+            .with([&words::measured(*metric).0, &parameter_names.join(", ")]);
+        Some(match &swept[..] {
+            [] => {
+                let others = variants.iter().skip(1).map(|variant| variant.name.as_str());
+                let names = std::iter::once(words::measuring().as_it_stands).chain(others);
+                distribution_chart(*metric, names, &self.samples, size)
+            }
+            [parameter] => {
+                let point = |(label, sample): (&String, &Sample)| SweepPoint {
+                    label: label.clone(),
+                    value: sample.get(statistic),
+                    interval: sample.confidence_interval(statistic),
+                    p99: metric.is_duration().then(|| sample.quantile(0.99)),
+                };
+                let points: Vec<SweepPoint> = parameter
+                    .values
+                    .iter()
+                    .zip(&self.samples)
+                    .map(point)
+                    .collect();
+                sweep_chart(&title, &points, unit, size)
+            }
+            [columns, rows, ..] => {
+                let cells: Vec<f64> = self.samples.iter().map(|it| it.get(statistic)).collect();
+                heatmap(&title, [&columns.values, &rows.values], &cells, unit, size)
+            }
+        })
+    }
+
+    fn to_csv(&self) -> String {
+        let names = self
+            .benchmark
+            .variants
+            .iter()
+            .map(|variant| variant.name.clone());
+        samples_to_csv(self.benchmark.metric, names.zip(&self.samples))
+    }
+}
+
+/// Draws the CDF of each sample. A single sample gets a histogram instead of a label.
+pub(super) fn distribution_chart<'a>(
+    metric: Metric,
+    names: impl IntoIterator<Item = &'a str>,
+    samples: &[Sample],
+    size: ChartSize,
+) -> Chart {
+    let label = |name: &str| if samples.len() == 1 { "" } else { name }.to_owned();
+    let curves = names.into_iter().zip(samples);
+    let curves: Vec<CdfCurve<'_>> = curves
+        .map(|(name, sample)| CdfCurve::new(label(name), sample))
+        .collect();
+    let scale = AxisScale::fitting(
+        samples.iter().flat_map(Sample::values),
+        AxisUnit::of(metric),
+    );
+    cdf_chart(words::measured(metric).1, "", &curves, &scale, size)
+}

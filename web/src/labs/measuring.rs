@@ -1,0 +1,353 @@
+//! The forms and buttons of each measuring lab. The rest of their page is in [`super::experiment`].
+
+use std::rc::Rc;
+
+use raftworks_labs::LabParameters;
+use raftworks_labs::experiment::charts::ChartSize;
+use raftworks_labs::experiment::{Evaluation, MeasuringLab};
+use raftworks_labs::failover::advice::TimeoutReport;
+use raftworks_labs::failover::elections::{
+    CrashMarker, CrashReplay, ElectionLab, ElectionParameters, ElectionReport, TimingSlider,
+};
+use raftworks_labs::failover::reproduction::{
+    Figure16Parameters, Figure16Row, Reproduction, ReproductionReport,
+};
+use raftworks_labs::failover::timeouts::{ConditionField, TimeoutLab, TimeoutParameters};
+use raftworks_labs::performance::{
+    PerformanceGoal, PerformanceLab, PerformanceParameters, PerformanceReport,
+};
+use raftworks_labs::{experiment, failover, performance};
+use raftworks_sim::Action;
+use raftworks_view::command::Command;
+use raftworks_view::page::{Change, Room};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+use super::experiment::{ExperimentPage, LabControls};
+use crate::browser::unless_typed;
+use crate::ui::Ui;
+
+/// Renders the measuring lab that is open.
+pub(super) fn page(ui: &Ui) -> Html {
+    let ui = ui.clone();
+    match ui.page.room {
+        PerformanceParameters::ROOM => html! { <ExperimentPage<PerformanceLab> ..ui /> },
+        ElectionParameters::ROOM => html! { <ExperimentPage<ElectionLab> ..ui /> },
+        TimeoutParameters::ROOM => html! { <ExperimentPage<TimeoutLab> ..ui /> },
+        Figure16Parameters::ROOM => html! { <ExperimentPage<Reproduction> ..ui /> },
+        _ => Html::default(),
+    }
+}
+
+/// Returns a callback that sets a lab's parameters from an event.
+fn set_parameters<E: 'static, P: LabParameters>(
+    ui: &Ui,
+    from_event: impl Fn(E) -> P + 'static,
+) -> Callback<E> {
+    ui.run
+        .reform(move |event| Command::Page(from_event(event).into_change()))
+}
+
+fn input_value(event: &Event) -> String {
+    let input = event.target_dyn_into::<HtmlInputElement>();
+    input.map_or(String::new(), |input| input.value())
+}
+
+/// Renders the button that applies timeouts to the user's cluster and shows it.
+fn apply_timeouts_button(ui: &Ui, actions: Vec<Action>) -> Html {
+    let ui = ui.clone();
+    let onclick = Callback::from(move |_: MouseEvent| {
+        ui.run.emit(Command::Page(Change::Room(Room::Explore)));
+        ui.run.emit(Command::Act(actions.clone()));
+        ui.player
+            .notify(|| failover::words::elections().in_use.to_owned());
+    });
+    html! { <button type="button" class="pill" data-does="use-these" {onclick}>{ experiment::words::experiment().use_these }</button> }
+}
+
+/// The id of the text field for overrides.
+const OVERRIDES_ID: &str = "other-settings";
+
+/// The suggestions for the overrides field.
+const SUGGESTED_OVERRIDES: [&str; 6] = [
+    "latency 1ms,5ms,20ms,50ms",
+    "disk 1ms,5ms,20ms",
+    "loss 0%,1%,5%,10%",
+    "servers 3,5,7,9",
+    "election-timeout 100ms..200ms,150ms..300ms,300ms..600ms",
+    "latency 1ms,5ms,20ms; disk 1ms,5ms,20ms",
+];
+
+impl LabControls for PerformanceLab {
+    const DATA_PART: &str = "speed";
+    const BOOK_PAGE: &str = "book/measure.html";
+
+    fn form(&self, ui: &Ui, report: Option<&PerformanceReport>) -> Html {
+        let (words, goal) = (performance::words::measuring(), self.parameters.goal);
+        let parameters = self.parameters.clone();
+        let on_goal = set_parameters(ui, move |event: Event| {
+            let select = event.target_dyn_into::<HtmlSelectElement>();
+            let index = select.and_then(|select| usize::try_from(select.selected_index()).ok());
+            let selected = index.and_then(|index| PerformanceGoal::all().nth(index));
+            PerformanceParameters {
+                goal: selected.unwrap_or(goal),
+                ..parameters.clone()
+            }
+        });
+        let on_overrides = set_parameters(ui, move |event: Event| PerformanceParameters {
+            goal,
+            overrides: input_value(&event),
+            tunes: false,
+        });
+        let option =
+            |it: PerformanceGoal| html! { <option selected={it == goal}>{ it.label() }</option> };
+        let tuning = match report {
+            Some(PerformanceReport::Tuning(tuning)) if !tuning.attempts.is_empty() => Some(tuning),
+            _ => None,
+        };
+        html! {
+            <>
+                <div class="asks">
+                    <label><span>{ words.measured }</span><select data-part="measured" onchange={on_goal}>{ for PerformanceGoal::all().map(option) }</select></label>
+                    if goal != PerformanceGoal::MaxLoad {
+                        <label>
+                            <span>{ words.settings }</span>
+                            <input type="text" id={OVERRIDES_ID} list="often-asked" placeholder={words.example} autocomplete="off" spellcheck="false"
+                                value={unless_typed(OVERRIDES_ID, &self.parameters.overrides)} onchange={on_overrides} />
+                        </label>
+                        <datalist id="often-asked">{ for SUGGESTED_OVERRIDES.map(|line| html! { <option value={line} /> }) }</datalist>
+                    }
+                    if let Some(error) = self.error() {
+                        <p role="alert">{ error }</p>
+                    }
+                </div>
+                if let Some(tuning) = tuning {
+                    <ul class="tried">{ for tuning.attempts.iter().map(|it| html! { <li><code>{ &it.line }</code><span>{ tuning.describe(it) }</span></li> }) }</ul>
+                }
+            </>
+        }
+    }
+
+    /// Offers to tune the settings, and afterwards to play the scenario with the best ones.
+    fn buttons(self: &Rc<Self>, ui: &Ui, report: Option<&PerformanceReport>) -> Html {
+        let words = performance::words::measuring();
+        if let Some(PerformanceReport::Tuning(tuning)) = report
+            && let Some(overrides) = tuning.best_overrides()
+        {
+            let (ui, lab) = (ui.clone(), Rc::clone(self));
+            let onclick = Callback::from(move |_: MouseEvent| {
+                if let Some(scenario) = lab.scenario_with(&overrides) {
+                    ui.player.play_apart(scenario, &overrides);
+                    ui.run.emit(Command::Page(Change::Room(Room::Explore)));
+                }
+            });
+            return html! { <button type="button" class="pill" data-does="use-them" {onclick}>{ words.use_them }</button> };
+        }
+        let Some(tuned) = self.parameters.tuned() else {
+            return Html::default();
+        };
+        html! { <button type="button" class="pill" data-does="find-better" onclick={ui.change(tuned.into_change())}>{ words.find_better }</button> }
+    }
+}
+
+impl LabControls for ElectionLab {
+    const DATA_PART: &str = "elections";
+    const BOOK_PAGE: &str = "book/failover.html";
+
+    fn form(&self, ui: &Ui, _: Option<&ElectionReport>) -> Html {
+        html! { <div class="knobs">{ for TimingSlider::ALL.map(|it| timing_slider(ui, it, self.0)) }</div> }
+    }
+
+    fn buttons(self: &Rc<Self>, ui: &Ui, _: Option<&ElectionReport>) -> Html {
+        let (words, timing) = (failover::words::elections(), self.0.timing);
+        let (label, baseline) = match self.0.baseline {
+            None => (words.compare, Some(timing)),
+            Some(_) => (words.compare_no_more, None),
+        };
+        let toggle_baseline = ui.change(ElectionParameters { timing, baseline }.into_change());
+        html! {
+            <>
+                { apply_timeouts_button(ui, self.actions()) }
+                <button type="button" class="plain" data-does="compare" onclick={toggle_baseline}>{ label }</button>
+                <button type="button" class="plain" data-does="figure-16" onclick={ui.change(Change::Room(Figure16Parameters::ROOM))}>{ Reproduction::question() }</button>
+            </>
+        }
+    }
+
+    /// Makes the chart clickable: each point replays the crash with the nearest failover time.
+    fn overlay(ui: &Ui, evaluation: &Rc<Evaluation<Self>>, size: ChartSize) -> Html {
+        let replay = {
+            let (ui, evaluation) = (ui.clone(), Rc::clone(evaluation));
+            Callback::from(move |seed: u64| {
+                if let Some(replay) = evaluation.report.as_ref().and_then(|it| it.replay(seed)) {
+                    play_crash(&ui, replay);
+                }
+            })
+        };
+        let onclick = {
+            let (replay, evaluation) = (replay.clone(), Rc::clone(evaluation));
+            Callback::from(move |event: MouseEvent| {
+                let chart = event
+                    .current_target()
+                    .and_then(|it| it.dyn_into::<Element>().ok());
+                let left = chart.map_or(0.0, |chart| chart.get_bounding_client_rect().left());
+                let x = f64::from(event.client_x()) - left;
+                if let Some(seed) = evaluation
+                    .report
+                    .as_ref()
+                    .and_then(|it| it.seed_at(size, x))
+                {
+                    replay.emit(seed);
+                }
+            })
+        };
+        let markers = evaluation
+            .report
+            .as_ref()
+            .map_or(Vec::new(), |it| it.markers(size));
+        let class = classes!("marks", (!markers.is_empty()).then_some("is-ready"));
+        html! { <svg {class} {onclick}>{ for markers.into_iter().map(|it| crash_marker(it, &replay)) }</svg> }
+    }
+}
+
+fn timing_slider(ui: &Ui, slider: TimingSlider, parameters: ElectionParameters) -> Html {
+    let (steps_us, timing) = (slider.steps_us(), parameters.timing);
+    let last = steps_us.len() - 1;
+    // A link may set a value between two steps.
+    let position = steps_us
+        .iter()
+        .position(|us| *us >= slider.value_us(timing));
+    let oninput = set_parameters(ui, move |event: InputEvent| {
+        let position = input_value(&event).parse::<usize>().ok();
+        let us = position.and_then(|position| steps_us.get(position));
+        ElectionParameters {
+            timing: us.map_or(timing, |us| slider.set(timing, *us)),
+            ..parameters
+        }
+    });
+    let value = slider.value_text(timing);
+    html! {
+        <label class="knob" key={slider.label()}>
+            <span>{ slider.label() }</span>
+            <input type="range" min="0" max={last.to_string()} value={position.unwrap_or(last).to_string()} aria-valuetext={value.clone()} {oninput} />
+            <output>{ value }</output>
+        </label>
+    }
+}
+
+fn crash_marker(CrashMarker { at, seed, label }: CrashMarker, replay: &Callback<u64>) -> Html {
+    let onclick = replay.reform(move |event: MouseEvent| {
+        event.stop_propagation();
+        seed
+    });
+    let replay = replay.clone();
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        if matches!(event.key().as_str(), "Enter" | " ") {
+            event.prevent_default();
+            event.stop_propagation();
+            replay.emit(seed);
+        }
+    });
+    let transform = format!("translate({:.1} {:.1})", at.x, at.y);
+    html! {
+        <g key={seed.to_string()} class="mark" role="button" tabindex="0" aria-label={label.clone()} data-run={seed.to_string()} {transform} {onclick} {onkeydown}>
+            <title>{ label }</title><circle class="around" r="22" /><circle r="11" /><path d="M-3 -5.5 6 0 -3 5.5Z" />
+        </g>
+    }
+}
+
+/// Opens a crash in Explore, on a new branch so that the user's own run is kept.
+fn play_crash(
+    ui: &Ui,
+    CrashReplay {
+        scenario,
+        crash_time,
+    }: CrashReplay,
+) {
+    let name = scenario.title.clone();
+    ui.player.pause();
+    ui.player.play_apart(scenario, &name);
+    ui.player.seek_time(crash_time.0);
+    ui.run.emit(Command::Page(Change::Room(Room::Explore)));
+}
+
+impl LabControls for TimeoutLab {
+    const DATA_PART: &str = "timeouts";
+    const BOOK_PAGE: &str = "book/election-timeouts.html";
+
+    fn form(&self, ui: &Ui, _: Option<&TimeoutReport>) -> Html {
+        let input = |field: ConditionField| {
+            let parameters = TimeoutParameters::of(&ui.page);
+            let value = match parameters.text(field) {
+                "" => unless_typed(field.name(), &self.value(field)),
+                text => unless_typed(field.name(), text),
+            };
+            let onchange = set_parameters(ui, move |event: Event| {
+                parameters.clone().with(field, &input_value(&event))
+            });
+            html! {
+                <label key={field.name()}>
+                    <span>{ field.label() }</span>
+                    <input type="text" id={field.name()} {value} {onchange} autocomplete="off" spellcheck="false" />
+                </label>
+            }
+        };
+        html! {
+            <div class="asks">
+                { for ConditionField::ALL.map(input) }
+                if let Some(error) = &self.error {
+                    <p role="alert">{ error }</p>
+                }
+            </div>
+        }
+    }
+
+    fn buttons(self: &Rc<Self>, ui: &Ui, report: Option<&TimeoutReport>) -> Html {
+        let actions = report.and_then(TimeoutReport::actions);
+        actions.map_or_else(Html::default, |actions| apply_timeouts_button(ui, actions))
+    }
+}
+
+impl LabControls for Reproduction {
+    const DATA_PART: &str = "figure";
+    const BOOK_PAGE: &str = "book/failover.html";
+
+    fn form(&self, _: &Ui, report: Option<&ReproductionReport>) -> Html {
+        let words = failover::words::published();
+        let halves = report
+            .into_iter()
+            .flat_map(ReproductionReport::figure_16_halves);
+        let half = |(heading, rows): (&'static str, Vec<Figure16Row>)| {
+            html! {
+                <tbody key={heading}>
+                    <tr><th colspan="5" scope="rowgroup">{ heading }</th></tr>
+                    { for rows.iter().map(figure_16_row) }
+                </tbody>
+            }
+        };
+        html! {
+            <>
+                <table class="published">
+                    <thead><tr><td />{ for [words.p50, words.p90, words.p99].map(|name| html! { <th scope="col">{ name }</th> }) }<td /></tr></thead>
+                    { for halves.map(half) }
+                </table>
+                <p class="quiet">{ words.fitted }</p>
+            </>
+        }
+    }
+}
+
+fn figure_16_row(row: &Figure16Row) -> Html {
+    let words = failover::words::published();
+    let cell = |(simulated, published): &(String, String)| html! { <td>{ simulated }<small>{ published }</small></td> };
+    let verdict = row.matches.map(|matches| {
+        let (symbol, label) = if matches {
+            ("\u{2713}", words.agrees)
+        } else {
+            ("\u{2260}", words.differs)
+        };
+        html! { <abbr title={label} aria-label={label}>{ symbol }</abbr> }
+    });
+    html! { <tr key={row.name.clone()}><th scope="row">{ &row.name }</th>{ for row.quantiles.iter().map(cell) }<td>{ verdict }</td></tr> }
+}
