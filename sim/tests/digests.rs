@@ -1,7 +1,7 @@
 //! Checks the simulator against the golden digests, on which debug, release and WebAssembly builds
 //! must all agree.
 //!
-//! The digest test of the view crate covers WebAssembly and can regenerate the golden file. To
+//! The digest test of the labs crate covers WebAssembly and can regenerate the golden file. To
 //! check a release build, run `cargo test --release -p raftworks-sim --test digests`.
 
 mod files;
@@ -12,7 +12,7 @@ use std::sync::Arc;
 use raftworks_sim::fuzz::swarm;
 use raftworks_sim::{Event, EventKind, Run, Scenario, World};
 
-const GOLDEN: &str = include_str!("../../view/tests/digests.txt");
+const GOLDEN: &str = include_str!("../../labs/tests/digests.txt");
 
 /// Returns the key of a scenario file in URLs and digests. Chapters lose their directory and
 /// number.

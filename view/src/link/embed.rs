@@ -12,7 +12,7 @@ use crate::embedding::{
     CONTROLS, Clip, Controls, Embedding, VIEWS, View, find, seek_caption_with_pauses,
     without_pauses,
 };
-use crate::{pace, words, worlds};
+use crate::{pace, words};
 
 /// The settings in the URL of an embed.
 #[derive(Clone, PartialEq, Debug)]
@@ -95,7 +95,7 @@ pub async fn decode_embed_with_pauses(
         return Err(bad("end", &found, Wanted::TimeAfter(initial_us)));
     }
     let speed = match value(&pairs, "speed") {
-        None if has_worlds => pace::clamp_speed(worlds::speed(&scenario)),
+        None if has_worlds => pace::clamp_speed(pace::application_speed(&scenario)),
         None => pace::DEFAULT_SPEED,
         Some(text) => match thousandths(text) {
             Some(speed) if speed > 0 => pace::clamp_speed(f64::from(speed) / 1000.0),

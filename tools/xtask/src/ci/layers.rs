@@ -32,6 +32,7 @@ const CRATES: &[(&str, Layers)] = &[
             &["player"],
             &["ui"],
             &["panels"],
+            &["labs"],
             &["rooms"],
             &["app"],
             &["api"],

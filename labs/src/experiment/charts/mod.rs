@@ -1,0 +1,139 @@
+//! SVG charts of measurements. The same markup is shown in the playground and saved to files.
+
+mod cdf;
+mod heatmap;
+mod scale;
+mod sweep;
+
+use raftworks_view::escape;
+use raftworks_view::picture::svg::{Anchor, Drawing};
+use raftworks_view::picture::{Point, style};
+
+pub use cdf::{CdfCurve, CdfPlot, cdf_chart};
+pub use heatmap::heatmap;
+pub use scale::{AxisScale, AxisUnit};
+pub use sweep::{SweepPoint, sweep_chart};
+
+/// The font size of tick labels, in CSS pixels.
+const TICK_FONT: f64 = 13.0;
+/// The font size of all other text, in CSS pixels.
+const LABEL_FONT: f64 = 14.0;
+/// The average width of a character, relative to the font size.
+const CHAR_WIDTH: f64 = 0.54;
+const TITLE_POSITION: Point = Point { x: 24.0, y: 34.0 };
+
+/// The width and height of a chart, in CSS pixels.
+pub type ChartSize = (f64, f64);
+
+/// A rendered chart.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Chart {
+    /// The accessible name.
+    pub name: String,
+    /// The content of the `<svg>` element.
+    pub drawing: String,
+    size: ChartSize,
+}
+
+impl Chart {
+    pub(crate) fn new(name: &str, drawing: Drawing, size: ChartSize) -> Chart {
+        Chart {
+            name: name.to_owned(),
+            drawing: drawing.into_text(),
+            size,
+        }
+    }
+
+    /// Returns a standalone SVG document with styles for the light and dark color schemes.
+    pub fn to_svg(&self, description: &str) -> String {
+        let (width, height) = self.size;
+        format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" \
+             width=\"{width}\" height=\"{height}\" class=\"chart\" role=\"img\">\
+             <title>{}</title><desc>{}</desc><style>{}</style>\
+             <rect class=\"behind\" width=\"{width}\" height=\"{height}\" rx=\"20\"/>{}</svg>\n",
+            escape::xml(&self.name),
+            escape::xml(description),
+            style::of_charts(),
+            self.drawing
+        )
+    }
+}
+
+/// Starts a drawing with the chart's title.
+fn titled_drawing(title: &str) -> Drawing {
+    let mut drawing = Drawing::default();
+    drawing.text("axis", TITLE_POSITION, LABEL_FONT, Anchor::Start, title);
+    drawing
+}
+
+/// Estimates the width of a text.
+fn text_width(text: &str, font_size: f64) -> f64 {
+    text.chars().count() as f64 * font_size * CHAR_WIDTH
+}
+
+/// Truncates a text with an ellipsis so that it fits into `width`.
+fn ellipsize(text: &str, font_size: f64, width: f64) -> String {
+    // The tolerance keeps a text whole if `width` was computed from it and then rounded.
+    if text_width(text, font_size) < width + 0.5 {
+        return text.to_owned();
+    }
+    let max_chars = (width / font_size / CHAR_WIDTH) as usize;
+    let kept = text.chars().take(max_chars.saturating_sub(1));
+    kept.chain(['\u{2026}']).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::experiment::statistics::Sample;
+
+    const SIZE: ChartSize = (800.0, 500.0);
+
+    fn assert_standalone(chart: &Chart) {
+        let svg = chart.to_svg("raftworks bench --compare \"a < b\"");
+        for invalid in ["NaN", "inf", "a < b"] {
+            assert!(!svg.contains(invalid), "{invalid} in {svg}");
+        }
+        assert!(svg.contains("prefers-color-scheme: dark") && svg.contains("a &lt; b"));
+        // The styles of the cluster view and CSS comments are left out.
+        assert!(!svg.contains(".server") && !svg.contains("/*"));
+    }
+
+    #[test]
+    fn a_cdf_has_a_histogram_only_for_a_single_unnamed_curve() {
+        let finite = (100..290).map(f64::from);
+        let sample = Sample::new(finite.chain([f64::INFINITY; 10]));
+        let scale = AxisScale::fitting(sample.values(), AxisUnit::Milliseconds);
+        let curve = |name: &str| CdfCurve::new(name.to_owned(), &sample);
+        let one = cdf_chart("title", "others", &[curve("")], &scale, SIZE);
+        assert!(one.drawing.matches("class=\"share\"").count() > 10);
+        assert_standalone(&one);
+        let two = [curve("one"), curve("the other, which has a long name")];
+        let two = cdf_chart("title", "others", &two, &scale, (300.0, 300.0));
+        assert!(!two.drawing.contains("class=\"share\""));
+        assert_standalone(&two);
+    }
+
+    #[test]
+    fn a_sweep_chart_tolerates_infinite_values() {
+        let points = [("1ms", 100.0), ("5ms", f64::INFINITY), ("9ms", 130.0)];
+        let points = points.map(|(label, value)| SweepPoint {
+            label: label.to_owned(),
+            value,
+            interval: (value * 0.9, value * 1.1),
+            p99: Some(value * 3.0),
+        });
+        assert_standalone(&sweep_chart("title", &points, AxisUnit::Milliseconds, SIZE));
+    }
+
+    #[test]
+    fn a_heatmap_has_a_cell_for_each_value_and_labels_on_both_axes() {
+        let labels = ["5ms", "100ms"].map(str::to_owned);
+        let cells = [1.0, f64::INFINITY, 3.0, f64::NAN];
+        let chart = heatmap("title", [&labels, &labels], &cells, AxisUnit::Count, SIZE);
+        assert_eq!(chart.drawing.matches("<rect class=\"heat\"").count(), 4);
+        assert_eq!(chart.drawing.matches(">100ms<").count(), 2);
+        assert_standalone(&chart);
+    }
+}

@@ -1,0 +1,188 @@
+//! Linear and logarithmic axis scales, with ticks at round values.
+
+use crate::experiment::metric::Metric;
+use crate::experiment::words;
+
+/// The ratio of the largest to the smallest value above which a scale is logarithmic.
+const LOG_THRESHOLD: f64 = 30.0;
+/// The approximate number of ticks on a linear scale.
+const LINEAR_TICKS: f64 = 5.0;
+
+/// The unit of the values on an axis.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum AxisUnit {
+    /// Durations.
+    Milliseconds,
+    /// Counts and rates.
+    Count,
+}
+
+impl AxisUnit {
+    /// Returns the unit of a metric.
+    pub fn of(metric: Metric) -> AxisUnit {
+        if metric.is_duration() {
+            AxisUnit::Milliseconds
+        } else {
+            AxisUnit::Count
+        }
+    }
+
+    /// Formats a value in the current language.
+    pub fn format(self, value: f64) -> String {
+        match self {
+            _ if value.is_nan() => words::NO_VALUE.to_owned(),
+            _ if value == 0.0 => "0".to_owned(),
+            _ if value.is_infinite() => "\u{221e}".to_owned(),
+            AxisUnit::Milliseconds if value < 1_000.0 => {
+                words::span((value * 1_000.0).round() as u64)
+            }
+            AxisUnit::Milliseconds => words::decimal(value / 1_000.0, 2) + " s",
+            AxisUnit::Count if value < 100.0 => words::decimal(value, 1),
+            AxisUnit::Count => words::decimal(value, 0),
+        }
+    }
+}
+
+/// A mapping between values and positions on an axis, which run from 0 to 1.
+#[derive(Clone, PartialEq, Debug)]
+pub struct AxisScale {
+    min: f64,
+    max: f64,
+    is_logarithmic: bool,
+    pub(super) ticks: Vec<f64>,
+    pub(super) unit: AxisUnit,
+}
+
+impl AxisScale {
+    /// Creates a logarithmic scale from the first tick to the last.
+    pub fn logarithmic(ticks: &[f64], unit: AxisUnit) -> AxisScale {
+        AxisScale {
+            min: ticks.first().copied().unwrap_or(1.0),
+            max: ticks.last().copied().unwrap_or(10.0),
+            is_logarithmic: true,
+            ticks: ticks.to_vec(),
+            unit,
+        }
+    }
+
+    /// Creates a scale that covers all finite values.
+    pub fn fitting<'a>(values: impl IntoIterator<Item = &'a f64>, unit: AxisUnit) -> AxisScale {
+        let finite = values.into_iter().filter(|value| value.is_finite());
+        let (min, max) = finite.fold((f64::INFINITY, 0.0_f64), |(min, max), &value| {
+            (min.min(value), max.max(value))
+        });
+        if min > 0.0 && max / min > LOG_THRESHOLD {
+            return AxisScale::logarithmic(&logarithmic_ticks(min, max), unit);
+        }
+        let min = min.min(max);
+        let step = round_step((max - min).max(max / 10.0).max(1e-3) / LINEAR_TICKS);
+        let first = (min / step).floor();
+        let last = (max / step).ceil().max(first + 1.0);
+        let ticks = (0..=(last - first) as u32).map(|n| (first + f64::from(n)) * step);
+        AxisScale {
+            min: first * step,
+            max: last * step,
+            is_logarithmic: false,
+            ticks: ticks.collect(),
+            unit,
+        }
+    }
+
+    /// Creates a linear scale that starts at zero and covers all finite values.
+    pub fn from_zero(values: &[f64], unit: AxisUnit) -> AxisScale {
+        AxisScale::fitting(values.iter().chain(&[0.0]), unit)
+    }
+
+    /// Returns the position of a value, clamped to the axis.
+    pub fn position(&self, value: f64) -> f64 {
+        let value = value.clamp(self.min, self.max);
+        if self.is_logarithmic {
+            (value / self.min).ln() / (self.max / self.min).ln()
+        } else {
+            (value - self.min) / (self.max - self.min)
+        }
+    }
+
+    /// Returns the value at a position.
+    pub fn value_at(&self, position: f64) -> f64 {
+        if self.is_logarithmic {
+            self.min * (self.max / self.min).powf(position)
+        } else {
+            self.min + (self.max - self.min) * position
+        }
+    }
+
+    /// Returns whether a value lies beyond the end of the axis.
+    pub fn is_beyond(&self, value: f64) -> bool {
+        value > self.max
+    }
+}
+
+/// Returns the part of the sequence …, 1, 3, 10, 30, … that covers `min` to `max`.
+fn logarithmic_ticks(min: f64, max: f64) -> Vec<f64> {
+    let mut ticks = vec![10_f64.powf(min.log10().floor())];
+    while let Some(last) = ticks.last().copied().filter(|last| *last < max) {
+        let is_power_of_ten = ticks.len() % 2 == 1;
+        ticks.push(if is_power_of_ten {
+            last * 3.0
+        } else {
+            last / 3.0 * 10.0
+        });
+    }
+    if ticks.get(1).is_some_and(|second| *second <= min) {
+        ticks.remove(0);
+    }
+    ticks
+}
+
+/// Rounds up to 1, 2 or 5 times a power of ten.
+fn round_step(min_step: f64) -> f64 {
+    let power = 10_f64.powf(min_step.log10().floor());
+    let steps = [1.0, 2.0, 5.0].map(|digit| digit * power);
+    let step = steps.into_iter().find(|step| *step >= min_step * 0.999);
+    step.unwrap_or(10.0 * power)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn ticks(values: &[f64]) -> String {
+        let scale = AxisScale::fitting(values, AxisUnit::Milliseconds);
+        let labels: Vec<String> = scale
+            .ticks
+            .iter()
+            .map(|ms| scale.unit.format(*ms))
+            .collect();
+        labels.join(", ")
+    }
+
+    #[test]
+    fn ticks_are_round_values() {
+        assert_eq!(ticks(&[103.0, 391.0]), "100 ms, 200 ms, 300 ms, 400 ms");
+        assert_eq!(
+            ticks(&[12.0, 700.0, f64::INFINITY]),
+            "10 ms, 30 ms, 100 ms, 300 ms, 1 s"
+        );
+        assert_eq!(
+            ticks(&[4.0, 400.0]),
+            "3.0 ms, 10 ms, 30 ms, 100 ms, 300 ms, 1 s"
+        );
+        assert!(ticks(&[7.0, 7.0]).contains("7.0 ms"));
+        assert!(!ticks(&[]).is_empty());
+    }
+
+    #[test]
+    fn positions_are_clamped_and_invertible() {
+        let linear = AxisScale::from_zero(&[180.0], AxisUnit::Count);
+        let percent = |value| (linear.position(value) * 100.0) as u32;
+        assert_eq!(
+            [0.0, 100.0, 200.0, f64::INFINITY].map(percent),
+            [0, 50, 100, 100]
+        );
+        let logarithmic = AxisScale::logarithmic(&[10.0, 100.0], AxisUnit::Milliseconds);
+        for scale in [linear, logarithmic] {
+            assert!((scale.value_at(scale.position(50.0)) - 50.0).abs() < 1e-9);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! The metrics that can be measured in any scenario.
+
+use std::sync::Arc;
+
+use raftworks_sim::{Effect, Note, Record, Scenario, World};
+use serde::{Deserialize, Serialize};
+
+use super::outage::{outages, run_to_end, with_heartbeat_phase};
+use super::statistics::Statistic;
+
+/// A quantity that is measured in a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Metric {
+    /// The length of each period without a leader that can commit, in milliseconds.
+    Failover,
+    /// The latency of each client request, in milliseconds. A request that gets no response
+    /// counts with the time that its client waited.
+    Latency,
+    /// Completed requests per second.
+    Throughput,
+    /// Elections per run.
+    Elections,
+    /// Messages sent per second.
+    Messages,
+}
+
+impl Metric {
+    /// All metrics.
+    pub const ALL: [Metric; 5] = [
+        Metric::Failover,
+        Metric::Latency,
+        Metric::Throughput,
+        Metric::Elections,
+        Metric::Messages,
+    ];
+
+    /// Returns its name in URLs and on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            Metric::Failover => "failover",
+            Metric::Latency => "latency",
+            Metric::Throughput => "throughput",
+            Metric::Elections => "elections",
+            Metric::Messages => "messages",
+        }
+    }
+
+    /// Returns whether it is a duration. A run yields any number of durations, but exactly one
+    /// value of the other metrics.
+    pub fn is_duration(self) -> bool {
+        matches!(self, Metric::Failover | Metric::Latency)
+    }
+
+    /// Returns whether it measures client requests.
+    pub fn needs_requests(self) -> bool {
+        matches!(self, Metric::Latency | Metric::Throughput)
+    }
+
+    /// Returns the statistic by which settings are compared.
+    pub fn statistic(self) -> Statistic {
+        if self.is_duration() {
+            Statistic::MEDIAN
+        } else {
+            Statistic::Mean
+        }
+    }
+
+    /// Returns whether lower values are better.
+    pub fn lower_is_better(self) -> bool {
+        self != Metric::Throughput
+    }
+
+    /// Runs a scenario once and returns the metric's values.
+    pub fn measure(self, scenario: &Scenario, seed: u64) -> Vec<f64> {
+        let scenario = Arc::new(with_heartbeat_phase(scenario, seed));
+        let until = scenario.until;
+        let count = |count_in: fn(&World) -> Option<usize>| {
+            let mut total = 0;
+            run_to_end(&scenario, seed, |world| {
+                total += count_in(world).unwrap_or(0);
+            });
+            total as f64
+        };
+        let seconds = until.0 as f64 / 1e6;
+        match self {
+            Metric::Failover => {
+                let outages = outages(&scenario, seed).into_iter();
+                outages.map(|us| us.map_or(f64::INFINITY, to_ms)).collect()
+            }
+            Metric::Latency => {
+                let latency_ms = |record: &Record| {
+                    let end = record.ended().map_or(until, |ended| ended.time);
+                    to_ms(end.0.saturating_sub(record.invoked.time.0))
+                };
+                let world = run_to_end(&scenario, seed, |_| {});
+                world.history().records().map(latency_ms).collect()
+            }
+            Metric::Throughput => vec![count(requests_completed) / seconds],
+            Metric::Elections => vec![count(elections_started)],
+            Metric::Messages => vec![count(messages_sent) / seconds],
+        }
+    }
+}
+
+fn requests_completed(world: &World) -> Option<usize> {
+    let effects = world.last_event()?.effects.iter();
+    Some(
+        effects
+            .filter(|it| matches!(it, Effect::Completed { .. }))
+            .count(),
+    )
+}
+
+fn elections_started(world: &World) -> Option<usize> {
+    let notes = world.last_event()?.notes.iter();
+    Some(
+        notes
+            .filter(|(_, it)| matches!(it, Note::ElectionStarted { .. }))
+            .count(),
+    )
+}
+
+fn messages_sent(world: &World) -> Option<usize> {
+    Some(world.last_event()?.sent.len())
+}
+
+fn to_ms(us: u64) -> f64 {
+    us as f64 / 1_000.0
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::experiment::statistics::Sample;
+    use crate::experiment::variant::ScenarioVariant;
+
+    #[test]
+    fn metrics_reflect_a_slower_network() {
+        let text = "servers 3\nuntil 5s\nclient pause 10ms\nwhen leader after 1s crash leader\n";
+        let typical = |metric: Metric, settings| {
+            let scenario = ScenarioVariant::new(text, settings).unwrap().scenario;
+            let runs = (0..20).map(|seed| metric.measure(&scenario, seed));
+            Sample::from_runs(runs).get(metric.statistic())
+        };
+        let (near, far) = ("latency 1ms", "latency 20ms");
+        assert!(typical(Metric::Latency, near) + 30.0 < typical(Metric::Latency, far));
+        assert!(typical(Metric::Throughput, near) > 2.0 * typical(Metric::Throughput, far));
+        assert!(typical(Metric::Messages, near) > typical(Metric::Messages, far));
+        // One election at the start, and one after the crash.
+        assert!((2.0..4.0).contains(&typical(Metric::Elections, near)));
+        assert!((100.0..400.0).contains(&typical(Metric::Failover, near)));
+    }
+}

@@ -1,0 +1,183 @@
+//! Measures the periods in which a cluster has no working leader.
+
+use std::sync::Arc;
+
+use raftworks_sim::check::availability::{Outlook, Standing};
+use raftworks_sim::{Host, Scenario, ServerId, World};
+use serde::{Deserialize, Serialize};
+
+/// The number of events after which a run is cut short.
+const MAX_EVENTS: u64 = 10_000_000;
+
+/// The event at which an election counts as finished.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum ElectionEnd {
+    /// A candidate has won.
+    LeaderElected,
+    /// All running members have heard from the new leader.
+    AllFollowing,
+}
+
+/// The cost of the first election in a run.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) struct ElectionCost {
+    /// The time from the start of the run, or `None` if the scenario ended first.
+    pub(super) duration_us: Option<u64>,
+    pub(super) messages: u64,
+}
+
+/// Runs a scenario until the cluster first has a leader.
+pub(super) fn first_election(
+    scenario: &Arc<Scenario>,
+    seed: u64,
+    end: ElectionEnd,
+) -> ElectionCost {
+    let mut world = new_world(scenario, seed);
+    let (mut duration_us, mut messages) = (None, 0);
+    while duration_us.is_none() && has_next_event(&world, scenario) {
+        messages += world.step().map_or(0, |event| event.sent.len() as u64);
+        let has_ended = match end {
+            ElectionEnd::LeaderElected => running_leader(&world).is_some(),
+            ElectionEnd::AllFollowing => all_follow_leader(&world),
+        };
+        duration_us = has_ended.then_some(world.now().0);
+    }
+    ElectionCost {
+        duration_us,
+        messages,
+    }
+}
+
+/// Returns the length of each outage after the first election, in microseconds, or `None` for one
+/// that lasts until the scenario ends.
+///
+/// An outage starts when no leader can commit, and ends when all running members follow one that
+/// can.
+pub(super) fn outages(scenario: &Arc<Scenario>, seed: u64) -> Vec<Option<u64>> {
+    let (mut outages, mut start_us, mut had_leader) = (Vec::new(), None, false);
+    run_to_end(scenario, seed, |world| {
+        let now_us = world.now().0;
+        match start_us {
+            Some(from_us) if can_commit(world) && all_follow_leader(world) => {
+                outages.push(Some(now_us - from_us));
+                start_us = None;
+            }
+            None if had_leader && !can_commit(world) => start_us = Some(now_us),
+            _ => had_leader |= can_commit(world),
+        }
+    });
+    outages.extend(start_us.map(|_| None));
+    outages
+}
+
+/// Returns the position of a run's fault within the heartbeat interval, from 0 to 1. Multiples of
+/// the golden ratio spread consecutive seeds evenly.
+pub(crate) fn heartbeat_phase(seed: u64) -> f64 {
+    const GOLDEN_RATIO: f64 = 0.618_033_988_749_895;
+    (seed as f64 * GOLDEN_RATIO).fract()
+}
+
+/// Lengthens each delayed step by the seed's [`heartbeat_phase`]. Otherwise a fault that comes one
+/// second after an election would always come just after a heartbeat, and bias the results.
+pub(super) fn with_heartbeat_phase(scenario: &Scenario, seed: u64) -> Scenario {
+    let mut scenario = scenario.clone();
+    let extra_us = (heartbeat_phase(seed) * scenario.cluster.heartbeat_us as f64) as u64;
+    for step in scenario.steps.iter_mut().filter(|step| step.delay_us > 0) {
+        step.delay_us += extra_us;
+    }
+    scenario
+}
+
+/// Runs a scenario to its end, calling `observe` after each event.
+pub(crate) fn run_to_end(
+    scenario: &Arc<Scenario>,
+    seed: u64,
+    mut observe: impl FnMut(&World),
+) -> World {
+    let mut world = new_world(scenario, seed);
+    while has_next_event(&world, scenario) {
+        world.step();
+        observe(&world);
+    }
+    world
+}
+
+/// Returns whether there is a leader that can commit writes.
+pub(crate) fn can_commit(world: &World) -> bool {
+    matches!(Outlook::new(world).standing(), Standing::Serves(_))
+}
+
+fn new_world(scenario: &Arc<Scenario>, seed: u64) -> World {
+    let mut world = World::new(Arc::clone(scenario), seed);
+    world.leave_packets_out();
+    world
+}
+
+fn has_next_event(world: &World, scenario: &Scenario) -> bool {
+    world.next_time().is_some_and(|time| time <= scenario.until) && world.events() < MAX_EVENTS
+}
+
+fn is_running(host: &Host) -> bool {
+    host.is_up() && !host.is_paused()
+}
+
+fn running_leader(world: &World) -> Option<ServerId> {
+    let leader = world.host(world.leader()?)?;
+    is_running(leader).then(|| leader.id())
+}
+
+/// Returns whether all running members know the leader. Removed servers never hear from it, and
+/// are ignored.
+fn all_follow_leader(world: &World) -> bool {
+    let Some(leader) = running_leader(world) else {
+        return false;
+    };
+    let members = world.host(leader).map(|host| host.node().configuration());
+    let is_member = |id| members.is_some_and(|members| members.contains(id));
+    let hosts = world.hosts().iter();
+    let mut running = hosts.filter(|host| is_running(host) && is_member(host.id()));
+    running.all(|host| host.node().leader() == Some(leader))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn scenario(text: &str) -> Arc<Scenario> {
+        Arc::new(Scenario::parse(text).unwrap())
+    }
+
+    #[test]
+    fn losing_the_leader_or_its_quorum_is_an_outage() {
+        let crash = scenario("servers 3\nuntil 3s\nwhen leader after 1s crash leader\n");
+        let found = outages(&crash, 1);
+        let [Some(length_us)] = found[..] else {
+            panic!("{found:?}");
+        };
+        assert!((100_000..900_000).contains(&length_us), "{length_us}");
+        let no_successor = scenario("servers 1\nuntil 3s\nwhen leader after 1s crash leader\n");
+        assert_eq!(outages(&no_successor, 1), [None]);
+        assert_eq!(outages(&scenario("servers 3\nuntil 3s\n"), 1), []);
+        // The removed server keeps running, but never follows the new leader.
+        let removal = scenario("servers 5\nuntil 5s\nwhen leader after 1s remove leader\n");
+        assert!(matches!(outages(&removal, 1)[..], [Some(_)]));
+        let no_quorum = scenario("servers 3\nuntil 3s\nwhen leader after 1s crash followers\n");
+        assert_eq!(outages(&no_quorum, 1), [None]);
+        let pause = scenario("servers 3\nuntil 3s\nwhen leader after 1s pause leader\n");
+        assert_eq!(outages(&pause, 1).len(), 1);
+    }
+
+    #[test]
+    fn followers_learn_of_the_leader_after_it_is_elected() {
+        let fresh = scenario("servers 5\nuntil 3s\n");
+        let elected = first_election(&fresh, 4, ElectionEnd::LeaderElected);
+        let followed = first_election(&fresh, 4, ElectionEnd::AllFollowing);
+        assert!(elected.duration_us < followed.duration_us);
+        assert!(elected.messages >= 8);
+        let no_quorum = scenario("servers 3\nuntil 1s\nat 0s crash 1\nat 0s crash 2\n");
+        assert_eq!(
+            first_election(&no_quorum, 1, ElectionEnd::LeaderElected).duration_us,
+            None
+        );
+    }
+}

@@ -1,0 +1,235 @@
+//! Quantiles, means and bootstrap confidence intervals.
+//!
+//! Values from the same run are correlated, so the bootstrap resamples whole runs (a cluster
+//! bootstrap). Samples that are compared come from the same seeds and are resampled together (a
+//! paired bootstrap), which detects differences much smaller than the variation between runs.
+
+/// The number of bootstrap resamples.
+const RESAMPLES: u64 = 400;
+
+/// A number that summarizes a sample.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Statistic {
+    /// The arithmetic mean.
+    Mean,
+    /// A quantile, from 0 to 1.
+    Quantile(f64),
+}
+
+impl Statistic {
+    /// The 50th percentile.
+    pub const MEDIAN: Statistic = Statistic::Quantile(0.5);
+}
+
+/// Measured values, each tagged with its run. A duration that never ended is infinite.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Sample {
+    /// In ascending order.
+    values: Vec<f64>,
+    /// The index of each value's run.
+    runs: Vec<u32>,
+    /// The number of runs, including those without values.
+    run_count: usize,
+}
+
+impl Sample {
+    /// Creates a sample with one value per run.
+    pub fn new(values: impl IntoIterator<Item = f64>) -> Sample {
+        Sample::from_runs(values.into_iter().map(|value| [value]))
+    }
+
+    /// Creates a sample with any number of values per run.
+    pub fn from_runs(runs: impl IntoIterator<Item = impl IntoIterator<Item = f64>>) -> Sample {
+        let (mut tagged, mut run_count) = (Vec::new(), 0);
+        for (run, values) in (0..).zip(runs) {
+            tagged.extend(values.into_iter().map(|value| (value, run)));
+            run_count += 1;
+        }
+        tagged.sort_by(|a: &(f64, u32), b| a.0.total_cmp(&b.0));
+        let (values, runs) = tagged.into_iter().unzip();
+        Sample {
+            values,
+            runs,
+            run_count,
+        }
+    }
+
+    /// Returns the values in ascending order.
+    pub fn values(&self) -> &[f64] {
+        &self.values
+    }
+
+    /// Returns the number of runs, including those without values.
+    pub fn run_count(&self) -> usize {
+        self.run_count
+    }
+
+    /// Returns the nearest-rank quantile for a fraction from 0 to 1, or NaN if the sample is empty.
+    pub fn quantile(&self, fraction: f64) -> f64 {
+        let rank = (fraction * self.values.len() as f64).ceil() - 1.0;
+        let last = self.values.len().saturating_sub(1);
+        let value = self.values.get((rank.max(0.0) as usize).min(last));
+        value.copied().unwrap_or(f64::NAN)
+    }
+
+    /// Returns the mean, or NaN if the sample is empty.
+    pub fn mean(&self) -> f64 {
+        self.values.iter().sum::<f64>() / self.values.len() as f64
+    }
+
+    /// Computes a statistic.
+    pub fn get(&self, statistic: Statistic) -> f64 {
+        match statistic {
+            Statistic::Mean => self.mean(),
+            Statistic::Quantile(fraction) => self.quantile(fraction),
+        }
+    }
+
+    /// Returns the index of the run that has the value closest to `value`.
+    pub fn nearest_run(&self, value: f64) -> Option<usize> {
+        let above = self.values.partition_point(|other| *other < value);
+        let neighbors = above.checked_sub(1).into_iter().chain([above]);
+        let distance = |index: &usize| {
+            let distance = (self.values[*index] - value).abs();
+            // The difference of two infinite values is NaN.
+            if distance.is_nan() { 0.0 } else { distance }
+        };
+        let neighbors = neighbors.filter(|index| *index < self.values.len());
+        let nearest = neighbors.min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
+        Some(self.runs[nearest] as usize)
+    }
+
+    /// Returns the 95% confidence interval of a statistic.
+    pub fn confidence_interval(&self, statistic: Statistic) -> (f64, f64) {
+        bootstrap_interval(self.run_count, |weights| self.weighted(statistic, weights))
+    }
+
+    /// Divides a statistic by that of a baseline that was measured with the same seeds.
+    pub fn ratio_to(&self, baseline: &Sample, statistic: Statistic) -> Ratio {
+        Ratio {
+            value: self.get(statistic) / baseline.get(statistic),
+            interval: bootstrap_interval(self.run_count.min(baseline.run_count), |weights| {
+                self.weighted(statistic, weights) / baseline.weighted(statistic, weights)
+            }),
+        }
+    }
+
+    /// Computes a statistic as if run `i` had occurred `weights[i]` times.
+    fn weighted(&self, statistic: Statistic, weights: &[u32]) -> f64 {
+        let weight = |run: &u32| f64::from(weights.get(*run as usize).copied().unwrap_or(0));
+        let total: f64 = self.runs.iter().map(weight).sum();
+        let mut tagged = self.values.iter().zip(&self.runs);
+        let Statistic::Quantile(fraction) = statistic else {
+            // An infinite value times a weight of zero would be NaN.
+            let drawn = tagged.filter(|(_, run)| weight(run) > 0.0);
+            return drawn.map(|(value, run)| value * weight(run)).sum::<f64>() / total;
+        };
+        let mut cumulative = 0.0;
+        let found = tagged.find(|(_, run)| {
+            cumulative += weight(run);
+            cumulative > 0.0 && cumulative >= fraction * total
+        });
+        found.map_or(f64::NAN, |(value, _)| *value)
+    }
+}
+
+/// The ratio of a statistic to its baseline.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Ratio {
+    /// The measured ratio.
+    pub value: f64,
+    /// The 95% confidence interval.
+    pub interval: (f64, f64),
+}
+
+impl Ratio {
+    /// Returns whether the confidence interval excludes 1.
+    pub fn is_significant(&self) -> bool {
+        !self.value.is_nan() && (self.interval.0 > 1.0 || self.interval.1 < 1.0)
+    }
+}
+
+/// Returns the size of the change that a ratio stands for, in percent and without a sign.
+pub fn percent_change(ratio: f64) -> f64 {
+    (ratio - 1.0).abs() * 100.0
+}
+
+/// Returns the 95% percentile bootstrap interval (Efron, 1979). `estimate` receives the number of
+/// times that each run was drawn.
+fn bootstrap_interval(run_count: usize, estimate: impl Fn(&[u32]) -> f64) -> (f64, f64) {
+    let mut weights = vec![0; run_count];
+    let estimates = Sample::new((0..RESAMPLES).map(|resample| {
+        weights.fill(0);
+        for draw in 0..run_count as u64 {
+            weights[splitmix64(resample << 32 | draw) as usize % run_count] += 1;
+        }
+        estimate(&weights)
+    }));
+    (estimates.quantile(0.025), estimates.quantile(0.975))
+}
+
+/// Returns the output of the `SplitMix64` generator at `index`, so that intervals are reproducible.
+fn splitmix64(index: u64) -> u64 {
+    let mut z = index.wrapping_add(1).wrapping_mul(0x9E37_79B9_7F4A_7C15);
+    z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
+    z = (z ^ (z >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
+    z ^ (z >> 31)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns a permutation of 1 to 100, with `offset` added to each value.
+    fn one_to_100(offset: u32) -> Sample {
+        Sample::new((0..100).map(|run| f64::from(run * 37 % 100 + 1 + offset)))
+    }
+
+    #[test]
+    fn quantiles_are_observed_values() {
+        let sample = one_to_100(0);
+        let quantile = |fraction| sample.quantile(fraction) as u32;
+        assert_eq!(
+            [0.01, 0.5, 0.9, 0.99, 1.0].map(quantile),
+            [1, 50, 90, 99, 100]
+        );
+        assert!(Sample::new([]).quantile(0.5).is_nan());
+    }
+
+    #[test]
+    fn intervals_match_the_normal_approximation() {
+        // The median of 100 values: 1.96 * sqrt(100 / 4) ranks to each side.
+        let (low, high) = one_to_100(0).confidence_interval(Statistic::MEDIAN);
+        assert!((low - 40.0).abs() <= 3.0 && (high - 60.0).abs() <= 3.0);
+        // The mean: 1.96 * 28.9 / sqrt(100), where 28.9 is the standard deviation.
+        let (low, high) = one_to_100(0).confidence_interval(Statistic::Mean);
+        assert!((low - 44.8).abs() < 1.0 && (high - 56.2).abs() < 1.0);
+        // Ten equal values per run carry no more information than one.
+        let runs = (0..100).map(|run| [f64::from(run * 37 % 100 + 1); 10]);
+        let (low, high) = Sample::from_runs(runs).confidence_interval(Statistic::MEDIAN);
+        assert!((low - 40.0).abs() <= 3.0 && (high - 60.0).abs() <= 3.0);
+    }
+
+    #[test]
+    fn pairing_by_seed_detects_small_differences() {
+        let baseline = one_to_100(0);
+        let ratio = one_to_100(1).ratio_to(&baseline, Statistic::Mean);
+        assert!(ratio.is_significant() && (1.01..1.03).contains(&ratio.value));
+        assert!(
+            !baseline
+                .ratio_to(&baseline, Statistic::MEDIAN)
+                .is_significant()
+        );
+        let infinite = Sample::new([f64::INFINITY; 100]);
+        assert!(
+            infinite
+                .ratio_to(&baseline, Statistic::MEDIAN)
+                .is_significant()
+        );
+        assert!(
+            !infinite
+                .ratio_to(&infinite, Statistic::MEDIAN)
+                .is_significant()
+        );
+    }
+}

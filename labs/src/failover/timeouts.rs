@@ -1,0 +1,354 @@
+//! The timeout lab, which recommends election timeouts for the user's cluster or for network
+//! conditions that they type in.
+
+use raftworks_sim::scenario::{Us, parse_time};
+use raftworks_sim::{Run, Span, World};
+use raftworks_view::link::{LinkError, Pairs, Wanted};
+use raftworks_view::page::Room;
+
+use super::advice::{
+    DISK_RANGE_US, HEARTBEAT_RANGE_US, NetworkConditions, ROUND_TRIP_RANGE_US, TimeoutReport,
+    TimeoutSearch,
+};
+use super::words;
+use crate::experiment::charts::AxisUnit;
+use crate::experiment::{
+    Experiment, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
+};
+use crate::parameters::{ASK, InvalidValue, LabParameters, parse_parameter};
+use crate::quorum::view::YEAR;
+
+/// A text field of the lab's form.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ConditionField {
+    /// The mean round-trip time.
+    RoundTrip,
+    /// The 99th percentile of the round-trip time.
+    RoundTripP99,
+    /// The disk latency.
+    Disk,
+    /// The heartbeat interval.
+    Heartbeat,
+}
+
+impl ConditionField {
+    /// All fields, in the order of the form and of their discriminants.
+    pub const ALL: [ConditionField; 4] = [
+        ConditionField::RoundTrip,
+        ConditionField::RoundTripP99,
+        ConditionField::Disk,
+        ConditionField::Heartbeat,
+    ];
+
+    /// Returns its name in URLs and on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            ConditionField::RoundTrip => "round-trip",
+            ConditionField::RoundTripP99 => "round-trip-p99",
+            ConditionField::Disk => "disk",
+            ConditionField::Heartbeat => "heartbeat",
+        }
+    }
+
+    /// Returns its label in the current language.
+    pub fn label(self) -> &'static str {
+        words::timeouts().fields.of(self)
+    }
+
+    fn value_us(self, conditions: &mut NetworkConditions) -> &mut u64 {
+        match self {
+            ConditionField::RoundTrip => &mut conditions.round_trip_us,
+            ConditionField::RoundTripP99 => &mut conditions.round_trip_p99_us,
+            ConditionField::Disk => &mut conditions.disk_us,
+            ConditionField::Heartbeat => &mut conditions.heartbeat_us,
+        }
+    }
+
+    /// Parses the field's text and stores the value in `conditions`.
+    fn apply(self, text: &str, conditions: &mut NetworkConditions) -> Result<(), LinkError> {
+        let range = match self {
+            ConditionField::RoundTrip => ROUND_TRIP_RANGE_US,
+            ConditionField::RoundTripP99 => {
+                conditions.round_trip_us..=4 * ROUND_TRIP_RANGE_US.end()
+            }
+            ConditionField::Disk => DISK_RANGE_US,
+            ConditionField::Heartbeat => HEARTBEAT_RANGE_US,
+        };
+        let us = parse_time(text)
+            .map(|time| time.0)
+            .filter(|us| range.contains(us));
+        let us = us.ok_or_else(|| LinkError::BadPart {
+            name: self.label().to_owned(),
+            found: raftworks_view::shorten(text, 40),
+            expected: Wanted::TimeBetween(*range.start(), *range.end()),
+        })?;
+        if self == ConditionField::RoundTrip {
+            // The 99th percentile scales with the mean, unless its own field overrides it.
+            let ratio = conditions.round_trip_p99_us as f64 / conditions.round_trip_us as f64;
+            conditions.round_trip_p99_us = (us as f64 * ratio) as u64;
+        }
+        *self.value_us(conditions) = us;
+        Ok(())
+    }
+}
+
+/// The text of each [`ConditionField`]. An empty field takes its value from the user's cluster.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct TimeoutParameters([String; 4]);
+
+impl TimeoutParameters {
+    /// Returns the text of a field.
+    pub fn text(&self, field: ConditionField) -> &str {
+        &self.0[field as usize]
+    }
+
+    /// Sets a field. Spaces are removed, and a number without a unit means milliseconds.
+    #[must_use]
+    pub fn with(mut self, field: ConditionField, text: &str) -> TimeoutParameters {
+        let mut text: String = text.split_whitespace().collect();
+        if text.parse::<f64>().is_ok() {
+            text.push_str("ms");
+        }
+        self.0[field as usize] = text;
+        self
+    }
+
+    fn filled_fields(&self) -> impl Iterator<Item = (ConditionField, &str)> {
+        let fields = ConditionField::ALL.map(|field| (field, self.text(field)));
+        fields.into_iter().filter(|(_, text)| !text.is_empty())
+    }
+
+    /// Parses names and values, such as `round-trip 80ms disk 5ms`.
+    fn parse(text: &str) -> Result<TimeoutParameters, InvalidValue<'_>> {
+        let (mut parameters, mut words) = (TimeoutParameters::default(), text.split_whitespace());
+        while let Some(name) = words.next() {
+            let index = ConditionField::ALL.iter().position(|it| it.name() == name);
+            let names = Wanted::OneOf("round-trip, round-trip-p99, disk, heartbeat");
+            let value = words.next().unwrap_or_default();
+            value.clone_into(&mut parameters.0[index.ok_or((name, names))?]);
+        }
+        Ok(parameters)
+    }
+}
+
+impl LabParameters for TimeoutParameters {
+    const ROOM: Room = Room::Lab("timeouts");
+
+    fn to_query(&self) -> Vec<(&'static str, String)> {
+        let words: Vec<&str> = self
+            .filled_fields()
+            .flat_map(|(it, text)| [it.name(), text])
+            .collect();
+        vec![(ASK, words.join(" "))]
+    }
+
+    fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
+        parse_parameter(query, ASK, TimeoutParameters::parse)
+    }
+}
+
+/// The experiment of the timeout lab.
+#[derive(Clone, PartialEq, Debug)]
+pub struct TimeoutLab {
+    search: TimeoutSearch,
+    /// The reason why nothing is measured, in the current language.
+    pub error: Option<String>,
+}
+
+impl TimeoutLab {
+    /// Formats the value that is used for a field.
+    pub fn value(&self, field: ConditionField) -> String {
+        let mut conditions = self.search.conditions;
+        Us(*field.value_us(&mut conditions)).to_string()
+    }
+}
+
+impl Experiment for TimeoutLab {
+    type Report = TimeoutReport;
+
+    fn evaluate(&self, trials: &mut dyn TrialSource) -> Option<TimeoutReport> {
+        if self.error.is_some() {
+            return None;
+        }
+        self.search.evaluate(trials)
+    }
+}
+
+impl MeasuringLab for TimeoutLab {
+    type Parameters = TimeoutParameters;
+
+    const FILE_STEM: &str = "timeouts";
+
+    fn new(parameters: &TimeoutParameters, run: &Run) -> TimeoutLab {
+        let (mut conditions, mut error) = (NetworkConditions::of(run.world()), None);
+        for (field, text) in parameters.filled_fields() {
+            if let Err(invalid) = field.apply(text, &mut conditions) {
+                error.get_or_insert_with(|| words::link_error(&invalid));
+            }
+        }
+        let candidates = conditions.candidates();
+        if candidates.is_empty() {
+            error.get_or_insert_with(|| words::timeouts().too_lossy.to_owned());
+        }
+        let Span { min_us, max_us, .. } = run.world().settings().election_timeout;
+        // The cluster's own timeouts may be too short for a heartbeat interval that was typed in.
+        let current = (min_us > conditions.heartbeat_us).then_some((min_us, max_us));
+        TimeoutLab {
+            search: TimeoutSearch {
+                conditions,
+                candidates,
+                current,
+            },
+            error,
+        }
+    }
+
+    fn question() -> &'static str {
+        words::timeouts().question
+    }
+
+    fn summary(&self, report: Option<&TimeoutReport>) -> LabSummary {
+        let words = words::timeouts();
+        let Some(report @ TimeoutReport { best, .. }) = report else {
+            return LabSummary {
+                headline: words.question.to_owned(),
+                details: words.how.to_owned(),
+            };
+        };
+        let quantile =
+            |fraction| AxisUnit::Milliseconds.format(best.failover_ms.quantile(fraction));
+        let failover = if best.failover_ms.quantile(0.5).is_finite() {
+            let spurious = words::decimal(best.spurious_per_year, 1);
+            words
+                .more
+                .with([&quantile(0.5), &quantile(0.99), &spurious])
+        } else {
+            words::experiment().half_never.to_owned()
+        };
+        LabSummary {
+            headline: words.advice.with([&best.range_text()]),
+            details: [failover, describe_current(report).unwrap_or_default()].join(" "),
+        }
+    }
+
+    fn status(&self, _: Option<&TimeoutReport>, progress: TrialProgress) -> LabStatus {
+        LabStatus {
+            text: match progress.total {
+                0 => String::new(),
+                total => words::published()
+                    .crashes
+                    .with([&progress.finished, &total]),
+            },
+            is_finished: progress.remaining() == 0,
+        }
+    }
+
+    fn command(&self) -> String {
+        let options = ConditionField::ALL.map(|it| format!("--{} {}", it.name(), self.value(it)));
+        let NetworkConditions { loss, servers, .. } = self.search.conditions;
+        format!(
+            "raftworks plan timeouts {} --loss {loss} --servers {servers}",
+            options.join(" ")
+        )
+    }
+}
+
+/// Assesses the timeouts that the user's cluster has now.
+fn describe_current(report: &TimeoutReport) -> Option<String> {
+    let (words, current) = (words::timeouts(), report.current.as_ref()?);
+    let range = current.range_text();
+    Some(if report.is_best_in_use() {
+        words.so_already.to_owned()
+    } else if report
+        .conditions
+        .misses_until_timeout(current.election_timeout)
+        <= 1
+    {
+        words.hasty.with([&range])
+    } else if current.spurious_per_year > 1.0 {
+        let interval = words::length(YEAR / current.spurious_per_year);
+        words.too_many.with([&range, &interval])
+    } else {
+        words.enough.with([&range])
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::experiment::{ExperimentReport, Runner, report_of};
+    use crate::run_of;
+
+    fn lab(text: &str, fields: [&str; 4]) -> TimeoutLab {
+        TimeoutLab::new(
+            &TimeoutParameters(fields.map(str::to_owned)),
+            &run_of(text, 0),
+        )
+    }
+
+    fn report(lab: &TimeoutLab) -> TimeoutReport {
+        report_of::<TimeoutLab>(lab.clone()).unwrap()
+    }
+
+    #[test]
+    fn recommends_timeouts_for_the_users_cluster() {
+        let text =
+            "servers 3\nlatency 5ms\ndisk 1ms\nheartbeat 50ms\nelection-timeout 80ms..120ms\n";
+        let before = lab(text, [""; 4]);
+        assert_eq!(before.value(ConditionField::RoundTrip), "10ms");
+        let advice = report(&before);
+        let LabSummary { headline, details } = before.summary(Some(&advice));
+        assert!(
+            headline.starts_with("Use election timeouts of"),
+            "{headline}"
+        );
+        assert!(details.contains("one heartbeat that is late"), "{details}");
+        assert_eq!(advice.actions().unwrap().len(), 2);
+        assert_eq!(advice.to_csv().lines().count(), 3);
+        let drawing = advice.chart((800.0, 500.0)).unwrap().drawing;
+        assert_eq!(drawing.matches("class=\"curve").count(), 2);
+
+        let (min_us, max_us) = advice.best.election_timeout;
+        let after = lab(
+            &text.replace("80ms..120ms", &format!("{min_us}us..{max_us}us")),
+            [""; 4],
+        );
+        let advice = report(&after);
+        assert_eq!(advice.actions(), None);
+        assert!(
+            after
+                .summary(Some(&advice))
+                .details
+                .ends_with(words::timeouts().so_already)
+        );
+    }
+
+    #[test]
+    fn fields_override_the_clusters_conditions() {
+        let lab = lab("servers 5\n", ["80ms", "", "5ms", "100ms"]);
+        assert_eq!(lab.value(ConditionField::RoundTripP99), "96ms");
+        let command = "raftworks plan timeouts --round-trip 80ms --round-trip-p99 96ms --disk 5ms \
+                       --heartbeat 100ms --loss 0.001 --servers 5";
+        assert_eq!(lab.command(), command);
+        assert!(report(&lab).best.election_timeout.0 > 500_000);
+    }
+
+    #[test]
+    fn invalid_fields_are_reported_and_nothing_is_measured() {
+        for (fields, reason) in [
+            (["80", "", "", ""], "Round trip"),
+            (["80ms", "20ms", "", ""], "a time from 80 ms"),
+            (["", "", "", "1us"], "a time from 1"),
+        ] {
+            let lab = lab("servers 3\n", fields);
+            assert!(lab.error.as_ref().unwrap().contains(reason));
+            let mut runner = Runner::new(lab.into());
+            assert_eq!(
+                (runner.next_batch(1), &runner.evaluation().report),
+                (None, &None)
+            );
+        }
+        let lossy = lab("servers 3\nloss 100%\n", [""; 4]);
+        assert_eq!(lossy.error.unwrap(), words::timeouts().too_lossy);
+    }
+}

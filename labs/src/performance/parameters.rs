@@ -1,0 +1,127 @@
+//! The inputs and URL parameters of the performance lab.
+
+use raftworks_sim::World;
+use raftworks_view::link::{self, LinkError, Pairs, Wanted};
+use raftworks_view::page::Room;
+
+use super::words;
+use crate::experiment::metric::Metric;
+use crate::parameters::{ASK, LabParameters, parse_parameter};
+
+/// The URL parameter for overrides that are compared or swept.
+const WITH: &str = "with";
+/// The URL parameter for overrides that are tuned.
+const TUNE: &str = "tune";
+
+/// The settings that are tuned if the user has not listed any.
+const DEFAULT_TUNING: &str =
+    "election-timeout 100ms..200ms,150ms..300ms,300ms..600ms; heartbeat 20ms,50ms";
+
+/// The quantity that the user wants to know.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum PerformanceGoal {
+    /// The distribution of a metric.
+    Metric(Metric),
+    /// The highest request rate that the cluster sustains.
+    MaxLoad,
+}
+
+impl PerformanceGoal {
+    /// Returns all goals, in the order of the form.
+    pub fn all() -> impl Iterator<Item = PerformanceGoal> {
+        let metrics = Metric::ALL.into_iter().map(PerformanceGoal::Metric);
+        metrics.chain([PerformanceGoal::MaxLoad])
+    }
+
+    /// Returns its name in URLs.
+    pub fn name(self) -> &'static str {
+        match self {
+            PerformanceGoal::Metric(metric) => metric.name(),
+            PerformanceGoal::MaxLoad => "load",
+        }
+    }
+
+    /// Returns its label in the current language.
+    pub fn label(self) -> &'static str {
+        match self {
+            PerformanceGoal::Metric(metric) => words::measured(metric).0,
+            PerformanceGoal::MaxLoad => words::measuring().load,
+        }
+    }
+}
+
+/// The inputs of the performance lab.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct PerformanceParameters {
+    /// The quantity to measure.
+    pub goal: PerformanceGoal,
+    /// Scenario lines separated by semicolons. Lines with lists of values are swept, and others
+    /// are compared with the scenario's own settings.
+    pub overrides: String,
+    /// Whether to search the lists for the best values instead of sweeping them.
+    pub tunes: bool,
+}
+
+impl PerformanceParameters {
+    /// Returns the parameters that tune the listed settings, or a default selection. Returns
+    /// `None` if the lab is already tuning, or if the goal cannot be tuned.
+    pub fn tuned(&self) -> Option<PerformanceParameters> {
+        let has_lists = self.overrides.contains(',');
+        let overrides = if has_lists {
+            &self.overrides
+        } else {
+            DEFAULT_TUNING
+        };
+        (self.goal != PerformanceGoal::MaxLoad && !self.tunes).then(|| PerformanceParameters {
+            goal: self.goal,
+            overrides: overrides.to_owned(),
+            tunes: true,
+        })
+    }
+
+    /// Returns the non-empty lines of the overrides.
+    pub(super) fn lines(&self) -> impl Iterator<Item = &str> {
+        self.overrides
+            .split(';')
+            .map(str::trim)
+            .filter(|line| !line.is_empty())
+    }
+}
+
+impl Default for PerformanceParameters {
+    fn default() -> PerformanceParameters {
+        PerformanceParameters {
+            goal: PerformanceGoal::Metric(Metric::Latency),
+            overrides: String::new(),
+            tunes: false,
+        }
+    }
+}
+
+impl LabParameters for PerformanceParameters {
+    const ROOM: Room = Room::Lab("speed");
+
+    fn to_query(&self) -> Vec<(&'static str, String)> {
+        let mut query = vec![(ASK, self.goal.name().to_owned())];
+        if !self.overrides.is_empty() {
+            query.push((if self.tunes { TUNE } else { WITH }, self.overrides.clone()));
+        }
+        query
+    }
+
+    fn from_query(query: &Pairs, _: &World) -> Result<Option<Self>, LinkError> {
+        let goal = parse_parameter(query, ASK, |name| {
+            let goal = PerformanceGoal::all().find(|goal| goal.name() == name);
+            goal.ok_or((name, Wanted::OneOf("latency, failover, load, \u{2026}")))
+        })?;
+        let tuned = link::value(query, TUNE);
+        Ok(Some(PerformanceParameters {
+            goal: goal.unwrap_or(PerformanceParameters::default().goal),
+            overrides: tuned
+                .or(link::value(query, WITH))
+                .unwrap_or_default()
+                .to_owned(),
+            tunes: tuned.is_some(),
+        }))
+    }
+}

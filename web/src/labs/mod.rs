@@ -1,0 +1,60 @@
+//! The pages of the labs. All of this is in the lazily loaded module.
+
+pub(crate) mod crdt;
+mod experiment;
+mod measuring;
+mod proof;
+pub(crate) mod quorum;
+mod save;
+mod scheduler;
+mod security;
+
+use raftworks_labs::security::view::Tested;
+use raftworks_labs::{LabParameters, recall};
+use raftworks_view::command::Command;
+use raftworks_view::page::Change;
+use raftworks_view::words;
+use yew::prelude::*;
+
+use crate::player::Pace;
+use crate::ui::icons::{Icon, icon};
+use crate::ui::menu::menu;
+use crate::ui::words::notices;
+use crate::ui::{Ui, use_view};
+
+/// Renders the open lab, which must be one that replaces the cluster view.
+pub(crate) fn page(ui: &Ui) -> Html {
+    match ui.page.room {
+        raftworks_labs::crdt::ROOM => crdt::room(ui),
+        Tested::ROOM => security::room(ui),
+        _ => measuring::page(ui),
+    }
+}
+
+/// The question that is answered, and the others behind it.
+fn questions(ui: &Ui, question: &'static str) -> Html {
+    let all = ui.player.with(|run, _| raftworks_labs::menu(run.world()));
+    let summary = html! { <><b>{ question }</b>{ icon(Icon::Down) }</> };
+    menu(ui, "questions", question, summary, &all)
+}
+
+/// What the reader should be told: a link that was refused, or an action. What a link asks that
+/// they followed is asked here.
+#[component]
+fn Notice(ui: &Ui) -> Html {
+    let player = &ui.player;
+    let key = (ui.page.followed.clone(), player.clone(), ui.run.clone());
+    use_effect_with(key, |(followed, player, run)| {
+        let Some(link) = followed else { return };
+        let asks = player.with(|run, _| recall(link, run.world()));
+        let asks = asks.unwrap_or_else(|refused| {
+            player.notify(move || words::link_refused(&refused));
+            Change::Follow(None)
+        });
+        run.emit(Command::Page(asks));
+    });
+    let told = use_view(player, Pace::Calm, player.clone(), |player, _, _| {
+        player.notice()
+    });
+    notices(player, told.as_deref(), None)
+}
