@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use raftworks_sim::{Run, Time};
 use raftworks_view::broken::{StepView, broken};
+use raftworks_view::i18n;
 use raftworks_view::situation::{Situation, situation};
-use raftworks_view::words;
 use serde::Serialize;
 
 /// An election takes one timeout, or two when votes are split. What lasts longer than so
@@ -150,7 +150,7 @@ impl Told {
 pub(crate) fn text(story: &[Told]) -> String {
     let mut out = String::new();
     for told in story {
-        let time = words::time(told.time_us);
+        let time = i18n::time(told.time_us);
         let _ = match told.kind {
             Kind::Text => writeln!(out, "{time:>10}  \u{201c}{}\u{201d}", told.text),
             Kind::Cause => writeln!(out, "{time:>10}  ! {}", told.text),

@@ -6,9 +6,9 @@ use clap::{Args, ValueEnum};
 use raftworks_sim::scenario::parse_time;
 use raftworks_sim::{Run, Time};
 use raftworks_view::escape;
+use raftworks_view::i18n::{self, Language};
 use raftworks_view::picture::Room;
 use raftworks_view::picture::film::{Cut, Subject, film};
-use raftworks_view::words::{self, Language};
 
 use crate::exit::{SUCCESS, print, print_data, status};
 use crate::input::cannot;
@@ -95,7 +95,7 @@ pub(crate) fn svg(name: &str) -> Result<PathBuf, String> {
 }
 
 fn language(code: &str) -> Result<Language, String> {
-    Language::of(code).ok_or_else(|| "expected en or de".to_owned())
+    Language::from_tag(code).ok_or_else(|| "expected en or de".to_owned())
 }
 
 /// Returns the first and last time to render. They are equal for a still image.
@@ -133,7 +133,7 @@ fn time_range(
 
 /// Runs the command.
 pub(crate) fn run(arguments: &RenderArguments) -> Result<u8, String> {
-    words::choose(arguments.lang);
+    i18n::set_language(arguments.lang);
     let (mut run, link_time) = arguments.played.open()?;
     let (from, until) = time_range(&mut run, arguments, link_time)?;
     run.seek_time(from);

@@ -7,7 +7,7 @@ use raftworks_sim::report::{
     LinearizabilityReport, OperationReport, ServerReport, ViolationReport, role_name,
 };
 use raftworks_sim::{Protection, Rule, World};
-use raftworks_view::words::time;
+use raftworks_view::i18n::time;
 use serde::Serialize;
 
 use crate::check::counted;

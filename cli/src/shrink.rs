@@ -8,7 +8,7 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_sim::shrink::{Found, Shrinker, Target};
 use raftworks_sim::{PROPERTIES, Property, Scenario, liveness};
-use raftworks_view::words::time;
+use raftworks_view::i18n::time;
 
 use crate::check::counted;
 use crate::exit::{FAILURE, SUCCESS, print_data, status};

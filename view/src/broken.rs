@@ -15,6 +15,7 @@ use raftworks_sim::{
     Detail, Event, EventKind, MessageKind, Note, Rule, Run, ServerId, Term, Violation,
 };
 
+use crate::t;
 use crate::{told, words};
 use steps::{About, Moment};
 
@@ -106,8 +107,8 @@ fn violated(run: &Run, found: &Violation) -> Broken {
             meaning.to_owned(),
             words::event_sentence(&lied.event).text,
             match run.world().proofs().first() {
-                Some(proof) => words::broken().proven.with([&proof.culprit]),
-                None => words::broken().believed.to_owned(),
+                Some(proof) => t!("counterexample-proven", culprit = proof.culprit),
+                None => t!("counterexample-believed").to_owned(),
             },
         ),
         (None, None) => (
@@ -123,7 +124,10 @@ fn violated(run: &Run, found: &Violation) -> Broken {
     Broken {
         headline,
         more: format!("{then} {more}").trim_start().to_owned(),
-        property: words::broken().is_violated.with([&found.property.name()]),
+        property: t!(
+            "counterexample-is-violated",
+            property = found.property.name()
+        ),
         arrows: arrows(&moments, guilty),
         steps,
         wrong,
@@ -137,14 +141,14 @@ fn stood_still(run: &Run) -> Option<Broken> {
     let (server, fault, mark) = fault(&moments, guilty, rule);
     let mut steps = steps(&moments, guilty, &fault, &words::rule_says_no(rule));
     if let Some(last) = steps.last_mut().filter(|last| last.says_no.is_none()) {
-        words::broken().stays_so.clone_into(&mut last.sentence);
+        t!("counterexample-stays-so").clone_into(&mut last.sentence);
     }
     let scenario = run.scenario();
     let about = told(run.world(), &scenario.about);
     Some(Broken {
         headline: format!("{}.", told(run.world(), &scenario.title)),
         more: format!("{about} {}", words::prevents(rule)),
-        property: words::broken().stands_still.to_owned(),
+        property: t!("counterexample-stands-still").to_owned(),
         arrows: arrows(&moments, guilty),
         steps,
         wrong: vec![(server, mark)],
@@ -178,13 +182,14 @@ fn steps(moments: &[Moment], guilty: u64, fault: &str, says_no: &str) -> Vec<Ste
 /// Says of the last step what harm it does, where the event alone does not. The guilty step
 /// can be the harm itself.
 fn tell_failure(steps: &mut Vec<StepView>, event: &Event, seen: &Detail) {
-    let words = words::broken();
     let failure = match seen {
-        Detail::TwoLeaders { second, term, .. } => words.leads_too.with([second, term]),
-        Detail::AppliedDifferently { server, index } | Detail::StatesDiffer { server, index } => {
-            words.applies_other.with([server, index])
+        Detail::TwoLeaders { second, term, .. } => {
+            t!("counterexample-leads-too", server = second, term)
         }
-        Detail::ChangedTwice { index, .. } => words.applies_again.with([index]),
+        Detail::AppliedDifferently { server, index } | Detail::StatesDiffer { server, index } => {
+            t!("counterexample-applies-other", server, index)
+        }
+        Detail::ChangedTwice { index, .. } => t!("counterexample-applies-again", index),
         _ => return,
     };
     match steps.last_mut() {
@@ -202,20 +207,21 @@ fn tell_failure(steps: &mut Vec<StepView>, event: &Event, seen: &Detail) {
 fn fault(moments: &[Moment], guilty: u64, rule: Rule) -> (ServerId, String, String) {
     let moment = moments.iter().find(|moment| moment.event.number == guilty);
     let server = moment.and_then(Moment::server).unwrap_or(ServerId(1));
-    let fault = words::broken().faults.of(rule);
-    (server, fault.does.with([&server]), fault.mark.to_owned())
+    let (sentence, label) = words::fault_text(rule, server);
+    (server, sentence, label.to_owned())
 }
 
 /// The servers that show the harm.
 fn marked(seen: &Detail) -> Vec<(ServerId, String)> {
-    let words = words::broken();
     match *seen {
         Detail::TwoLeaders { first, second, .. } => [first, second]
-            .map(|leader| (leader, words.leader.to_owned()))
+            .map(|leader| (leader, t!("counterexample-leader").to_owned()))
             .to_vec(),
-        Detail::LeaderLacks { leader, index, .. } => vec![(leader, words.lacks.with([&index]))],
+        Detail::LeaderLacks { leader, index, .. } => {
+            vec![(leader, t!("counterexample-lacks", index))]
+        }
         Detail::AppliedDifferently { server, index } | Detail::StatesDiffer { server, index } => {
-            vec![(server, words.other_entry.with([&index]))]
+            vec![(server, t!("counterexample-other-entry", index))]
         }
         _ => Vec::new(),
     }
@@ -223,7 +229,6 @@ fn marked(seen: &Detail) -> Vec<(ServerId, String)> {
 
 /// The messages that the steps are about.
 fn arrows(moments: &[Moment], guilty: u64) -> Vec<(ServerId, ServerId, String, bool)> {
-    let words = words::broken();
     let mut votes: Vec<(ServerId, Term)> = Vec::new();
     let mut arrows: Vec<(ServerId, ServerId, String, bool)> = Vec::new();
     for moment in moments {
@@ -236,9 +241,9 @@ fn arrows(moments: &[Moment], guilty: u64) -> Vec<(ServerId, ServerId, String, b
         if let Some((voter, candidate, term)) = vote {
             let again = votes.contains(&(voter, term));
             let label = if again {
-                words.another_vote
+                t!("counterexample-another-vote")
             } else {
-                words.a_vote
+                t!("counterexample-a-vote")
             };
             votes.push((voter, term));
             arrows.push((voter, candidate, label.to_owned(), is_guilty || again));
@@ -247,7 +252,7 @@ fn arrows(moments: &[Moment], guilty: u64) -> Vec<(ServerId, ServerId, String, b
             && let Some((from, to)) = message.servers()
         {
             let label = match message.kind {
-                MessageKind::RequestVoteReply => words.a_vote,
+                MessageKind::RequestVoteReply => t!("counterexample-a-vote"),
                 other => words::message_name(other),
             };
             arrows.retain(|(other, then, ..)| (*other, *then) != (from, to));

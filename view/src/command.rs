@@ -11,6 +11,7 @@ pub use search::{all, found};
 use raftworks_sim::{Action, Fault, Host, LinkChange, Rule, Selector, ServerId, World};
 
 use crate::Selection;
+use crate::command_name;
 use crate::page::{Change, Dialog, Panel, Projection, Room};
 use crate::picture::film::Subject;
 use crate::words::{self, Named};
@@ -140,108 +141,230 @@ impl Offer {
 
 /// The commands that are always there, each with its key.
 pub fn always() -> Vec<Offer> {
-    let words = words::commands();
     let time = |named, key, to| Offer::new(named, key, Kind::Show, Command::Time(to));
     let page = |named, key, change| Offer::new(named, key, Kind::Show, Command::Page(change));
     let does = |named, key, command| Offer::new(named, key, Kind::Show, command);
     let to_do = |named, key, command| Offer::new(named, key, Kind::Do, command);
     vec![
-        to_do(&words.write, "W", Command::Write),
-        to_do(&words.partition, "X", Command::Page(Change::Partition)),
-        Offer::act(&words.reconnect, "H", [Action::Heal]),
-        to_do(&words.undo, "U", Command::Time(Move::Undo)),
-        to_do(&words.redo, "Shift+U", Command::Time(Move::Redo)),
+        to_do(&command_name!("command-write"), "W", Command::Write),
         to_do(
-            &words.links,
+            &command_name!("command-partition"),
+            "X",
+            Command::Page(Change::Partition),
+        ),
+        Offer::act(&command_name!("command-reconnect"), "H", [Action::Heal]),
+        to_do(
+            &command_name!("command-undo"),
+            "U",
+            Command::Time(Move::Undo),
+        ),
+        to_do(
+            &command_name!("command-redo"),
+            "Shift+U",
+            Command::Time(Move::Redo),
+        ),
+        to_do(
+            &command_name!("command-links"),
             "N",
             Command::Page(Change::Controls(Selection::Cluster)),
         ),
-        page(&words.members, "", Change::Panel(Panel::Members)),
-        page(&words.options, "O", Change::Panel(Panel::Options)),
-        time(&words.play, "Space", Move::Toggle),
-        time(&words.forward, "→", Move::Forward),
-        time(&words.back, "←", Move::Back),
-        time(&words.next, "Shift+→", Move::Next),
-        time(&words.previous, "Shift+←", Move::Previous),
-        time(&words.first, "Home", Move::First),
-        time(&words.latest, "End", Move::Latest),
-        time(&words.faster, "]", Move::Faster),
-        time(&words.slower, "[", Move::Slower),
-        time(&words.reading_pace, "", Move::ReadingPace),
-        page(&words.learn, "", Change::Room(Room::Learn)),
-        page(&words.explore, "", Change::Room(Room::Explore)),
-        page(&words.break_it, "", Change::Room(Room::BreakIt)),
-        page(&words.labs, "", Change::Room(Room::Labs)),
-        page(&words.lab_speed, "", Change::Room(Room::Speed)),
-        page(&words.lab_elections, "", Change::Room(Room::Elections)),
-        page(&words.lab_timeouts, "", Change::Room(Room::Timeouts)),
-        page(&words.lab_figure, "", Change::Room(Room::Figure16)),
-        page(&words.lab_worlds, "", Change::Room(Room::Worlds)),
-        page(&words.lab_threats, "", Change::Room(Room::Threats)),
-        page(&words.contents, "", Change::Open(Dialog::Contents)),
-        page(&words.ring, "", Change::Projection(Projection::Ring)),
         page(
-            &words.sequence,
+            &command_name!("command-members"),
+            "",
+            Change::Panel(Panel::Members),
+        ),
+        page(
+            &command_name!("command-options"),
+            "O",
+            Change::Panel(Panel::Options),
+        ),
+        time(&command_name!("command-play"), "Space", Move::Toggle),
+        time(&command_name!("command-forward"), "→", Move::Forward),
+        time(&command_name!("command-back"), "←", Move::Back),
+        time(&command_name!("command-next"), "Shift+→", Move::Next),
+        time(
+            &command_name!("command-previous"),
+            "Shift+←",
+            Move::Previous,
+        ),
+        time(&command_name!("command-first"), "Home", Move::First),
+        time(&command_name!("command-latest"), "End", Move::Latest),
+        time(&command_name!("command-faster"), "]", Move::Faster),
+        time(&command_name!("command-slower"), "[", Move::Slower),
+        time(
+            &command_name!("command-reading-pace"),
+            "",
+            Move::ReadingPace,
+        ),
+        page(
+            &command_name!("command-learn"),
+            "",
+            Change::Room(Room::Learn),
+        ),
+        page(
+            &command_name!("command-explore"),
+            "",
+            Change::Room(Room::Explore),
+        ),
+        page(
+            &command_name!("command-break-it"),
+            "",
+            Change::Room(Room::BreakIt),
+        ),
+        page(&command_name!("command-labs"), "", Change::Room(Room::Labs)),
+        page(
+            &command_name!("command-lab-speed"),
+            "",
+            Change::Room(Room::Speed),
+        ),
+        page(
+            &command_name!("command-lab-elections"),
+            "",
+            Change::Room(Room::Elections),
+        ),
+        page(
+            &command_name!("command-lab-timeouts"),
+            "",
+            Change::Room(Room::Timeouts),
+        ),
+        page(
+            &command_name!("command-lab-figure"),
+            "",
+            Change::Room(Room::Figure16),
+        ),
+        page(
+            &command_name!("command-lab-worlds"),
+            "",
+            Change::Room(Room::Worlds),
+        ),
+        page(
+            &command_name!("command-lab-threats"),
+            "",
+            Change::Room(Room::Threats),
+        ),
+        page(
+            &command_name!("command-contents"),
+            "",
+            Change::Open(Dialog::Contents),
+        ),
+        page(
+            &command_name!("command-ring"),
+            "",
+            Change::Projection(Projection::Ring),
+        ),
+        page(
+            &command_name!("command-sequence"),
             "V",
             Change::Projection(Projection::Sequence),
         ),
-        page(&words.compare, "", Change::Projection(Projection::Compare)),
-        page(&words.logs, "", Change::Panel(Panel::Logs)),
-        page(&words.events, "", Change::Panel(Panel::Events)),
-        page(&words.values, "", Change::Panel(Panel::Values)),
-        page(&words.requests, "", Change::Panel(Panel::Requests)),
-        page(&words.coming, "", Change::Panel(Panel::Next)),
-        page(&words.metrics, "", Change::Panel(Panel::Metrics)),
-        page(&words.properties, "", Change::Panel(Panel::Properties)),
-        page(&words.lecture, "F", Change::Lecture),
-        page(&words.share, "S", Change::Open(Dialog::Share)),
-        page(&words.edit, "E", Change::Open(Dialog::Edit)),
-        does(&words.again, "R", Command::Restart { fresh: false }),
+        page(
+            &command_name!("command-compare"),
+            "",
+            Change::Projection(Projection::Compare),
+        ),
+        page(
+            &command_name!("command-logs"),
+            "",
+            Change::Panel(Panel::Logs),
+        ),
+        page(
+            &command_name!("command-events"),
+            "",
+            Change::Panel(Panel::Events),
+        ),
+        page(
+            &command_name!("command-values"),
+            "",
+            Change::Panel(Panel::Values),
+        ),
+        page(
+            &command_name!("command-requests"),
+            "",
+            Change::Panel(Panel::Requests),
+        ),
+        page(
+            &command_name!("command-coming"),
+            "",
+            Change::Panel(Panel::Next),
+        ),
+        page(
+            &command_name!("command-metrics"),
+            "",
+            Change::Panel(Panel::Metrics),
+        ),
+        page(
+            &command_name!("command-properties"),
+            "",
+            Change::Panel(Panel::Properties),
+        ),
+        page(&command_name!("command-lecture"), "F", Change::Lecture),
+        page(
+            &command_name!("command-share"),
+            "S",
+            Change::Open(Dialog::Share),
+        ),
+        page(
+            &command_name!("command-edit"),
+            "E",
+            Change::Open(Dialog::Edit),
+        ),
         does(
-            &words.other_timing,
+            &command_name!("command-again"),
+            "R",
+            Command::Restart { fresh: false },
+        ),
+        does(
+            &command_name!("command-other-timing"),
             "Shift+R",
             Command::Restart { fresh: true },
         ),
-        page(&words.traces, "", Change::Open(Dialog::Traces)),
+        page(
+            &command_name!("command-traces"),
+            "",
+            Change::Open(Dialog::Traces),
+        ),
         does(
-            &words.save_svg,
+            &command_name!("command-save-svg"),
             "",
             Command::Save(Subject::Cluster, File::Svg),
         ),
         does(
-            &words.save_png,
+            &command_name!("command-save-png"),
             "",
             Command::Save(Subject::Cluster, File::Png),
         ),
         does(
-            &words.save_logs_svg,
+            &command_name!("command-save-logs-svg"),
             "",
             Command::Save(Subject::Logs, File::Svg),
         ),
         does(
-            &words.save_logs_png,
+            &command_name!("command-save-logs-png"),
             "",
             Command::Save(Subject::Logs, File::Png),
         ),
-        does(&words.theme, "", Command::Theme),
-        does(&words.language, "", Command::Language),
-        does(&words.docs, "", Command::Docs),
-        page(&words.help, "?", Change::Open(Dialog::Help)),
+        does(&command_name!("command-theme"), "", Command::Theme),
+        does(&command_name!("command-language"), "", Command::Language),
+        does(&command_name!("command-docs"), "", Command::Docs),
+        page(
+            &command_name!("command-help"),
+            "?",
+            Change::Open(Dialog::Help),
+        ),
     ]
 }
 
 /// What an action is called on a button.
 pub fn verb_of(action: &Action) -> String {
-    let words = words::commands();
     let named = match action {
-        Action::Crash(_) => words.crash,
-        Action::Restart(_) => words.restart,
-        Action::Pause(_) => words.pause,
-        Action::Resume(_) => words.resume,
-        Action::Campaign(_) | Action::TimeOut(_) => words.start_election,
-        Action::Transfer { .. } => words.hand_over,
-        Action::Snapshot(_) => words.snapshot,
-        Action::Heal => words.reconnect,
+        Action::Crash(_) => command_name!("command-crash"),
+        Action::Restart(_) => command_name!("command-restart"),
+        Action::Pause(_) => command_name!("command-pause"),
+        Action::Resume(_) => command_name!("command-resume"),
+        Action::Campaign(_) | Action::TimeOut(_) => command_name!("command-start-election"),
+        Action::Transfer { .. } => command_name!("command-transfer"),
+        Action::Snapshot(_) => command_name!("command-snapshot"),
+        Action::Heal => command_name!("command-reconnect"),
         Action::Write { key, value, .. } => return words::write_it(key, value),
         Action::Read { key, .. } => return words::read_it(key),
         other => return words::do_action(&other.to_string()),
@@ -250,10 +373,11 @@ pub fn verb_of(action: &Action) -> String {
 }
 
 /// Those of the commands that are always there which have these names, in this order.
-pub fn offers(choose: impl FnOnce(&words::Commands) -> Vec<Named>) -> Vec<Offer> {
+pub fn offers(names: &[Named]) -> Vec<Offer> {
     let all = always();
-    let names = choose(words::commands()).into_iter();
-    let found = names.filter_map(|named| all.iter().find(|offer| offer.name == named.name));
+    let found = names
+        .iter()
+        .filter_map(|named| all.iter().find(|offer| offer.name == named.name));
     found.cloned().collect()
 }
 
@@ -275,37 +399,56 @@ pub fn verbs(world: &World, selection: Selection) -> Vec<Offer> {
         Selection::Server(id) => world.host(id).map_or(Vec::new(), of_server),
         Selection::Link(a, b) => of_link(world, a, b),
         Selection::Message(id) => {
-            let words = words::commands();
             // It may have arrived since it was selected, or time went back.
             let Some(flight) = world.flight(id) else {
                 return Vec::new();
             };
             let stop = if flight.held_at.is_some() {
-                Offer::act(&words.let_go, "G", [Action::Release(id)])
+                Offer::act(
+                    &command_name!("command-release"),
+                    "G",
+                    [Action::Release(id)],
+                )
             } else {
-                Offer::act(&words.hold, "G", [Action::Hold(id)])
+                Offer::act(&command_name!("command-hold"), "G", [Action::Hold(id)])
             };
             vec![
-                Offer::act(&words.lose, "C", [Action::Drop(id)]),
+                Offer::act(&command_name!("command-lose"), "C", [Action::Drop(id)]),
                 stop,
-                Offer::act(&words.deliver, "T", [Action::Fault(Fault::Deliver(id))]),
-                Offer::act(&words.duplicate, "D", [Action::Duplicate(id)]),
+                Offer::act(
+                    &command_name!("command-deliver"),
+                    "T",
+                    [Action::Fault(Fault::Deliver(id))],
+                ),
+                Offer::act(
+                    &command_name!("command-duplicate"),
+                    "D",
+                    [Action::Duplicate(id)],
+                ),
             ]
         }
         Selection::Client(0) => {
-            let words = words::commands();
             let waits = world
                 .clients()
                 .first()
                 .is_some_and(|it| it.current().is_some());
-            let mut verbs = vec![Offer::new(&words.write, "W", Kind::Do, Command::Write)];
+            let mut verbs = vec![Offer::new(
+                &command_name!("command-write"),
+                "W",
+                Kind::Do,
+                Command::Write,
+            )];
             if waits {
                 verbs.push(Offer::act(
-                    &words.send_again,
+                    &command_name!("command-send-again"),
                     "",
                     [Action::SendAgain { to: None }],
                 ));
-                verbs.push(Offer::act(&words.stop_waiting, "", [Action::Abandon]));
+                verbs.push(Offer::act(
+                    &command_name!("command-stop-waiting"),
+                    "",
+                    [Action::Abandon],
+                ));
             }
             verbs
         }
@@ -314,28 +457,44 @@ pub fn verbs(world: &World, selection: Selection) -> Vec<Offer> {
 }
 
 fn of_server(host: &Host) -> Vec<Offer> {
-    let (words, id) = (words::commands(), host.id());
+    let id = host.id();
     let who = || Selector::Server(id);
-    let crash = Offer::act(&words.crash, "C", [Action::Crash(who())]);
-    let cut_off = Offer::act(&words.cut_off, "I", cut_off(id));
+    let crash = Offer::act(&command_name!("command-crash"), "C", [Action::Crash(who())]);
+    let cut_off = Offer::act(&command_name!("command-cut-off"), "I", cut_off(id));
     if !host.is_up() {
         return vec![
-            Offer::act(&words.restart, "C", [Action::Restart(who())]),
-            Offer::act(&words.wipe, "", [Action::Wipe(who())]),
+            Offer::act(
+                &command_name!("command-restart"),
+                "C",
+                [Action::Restart(who())],
+            ),
+            Offer::act(&command_name!("command-wipe"), "", [Action::Wipe(who())]),
         ];
     }
     if host.is_paused() {
         return vec![
-            Offer::act(&words.resume, "P", [Action::Resume(who())]),
+            Offer::act(
+                &command_name!("command-resume"),
+                "P",
+                [Action::Resume(who())],
+            ),
             crash,
             cut_off,
         ];
     }
-    let pause = Offer::act(&words.pause, "P", [Action::Pause(who())]);
+    let pause = Offer::act(&command_name!("command-pause"), "P", [Action::Pause(who())]);
     let last = if host.leads() {
-        Offer::act(&words.snapshot, "T", [Action::Snapshot(who())])
+        Offer::act(
+            &command_name!("command-snapshot"),
+            "T",
+            [Action::Snapshot(who())],
+        )
     } else {
-        Offer::act(&words.start_election, "T", [Action::Campaign(who())])
+        Offer::act(
+            &command_name!("command-start-election"),
+            "T",
+            [Action::Campaign(who())],
+        )
     };
     vec![crash, pause, cut_off, last]
 }
@@ -347,7 +506,6 @@ fn cut_off(id: ServerId) -> [Action; 2] {
 }
 
 fn of_link(world: &World, a: ServerId, b: ServerId) -> Vec<Offer> {
-    let words = words::commands();
     let (one, other) = (|| Selector::Server(a), || Selector::Server(b));
     let is_cut = |from, to| world.link(from, to).is_some_and(|link| link.cut);
     let change = |change: LinkChange| {
@@ -356,11 +514,11 @@ fn of_link(world: &World, a: ServerId, b: ServerId) -> Vec<Offer> {
     let first = if is_cut(a, b) || is_cut(b, a) {
         let restore = [(one(), other()), (other(), one())];
         let restore = restore.map(|(from, to)| Action::Restore { from, to });
-        Offer::act(&words.restore, "C", restore)
+        Offer::act(&command_name!("command-restore"), "C", restore)
     } else {
         let cut = [(one(), other()), (other(), one())];
         Offer::act(
-            &words.cut,
+            &command_name!("command-cut"),
             "C",
             cut.map(|(from, to)| Action::Cut { from, to }),
         )
@@ -376,15 +534,15 @@ fn of_link(world: &World, a: ServerId, b: ServerId) -> Vec<Offer> {
     vec![
         first,
         Offer::act(
-            &words.one_way,
+            &command_name!("command-one-way"),
             "",
             [Action::Cut {
                 from: one(),
                 to: other(),
             }],
         ),
-        Offer::act(&words.slow, "", change(slow)),
-        Offer::act(&words.lose_some, "", change(lossy)),
+        Offer::act(&command_name!("command-slow"), "", change(slow)),
+        Offer::act(&command_name!("command-lose-some"), "", change(lossy)),
     ]
 }
 

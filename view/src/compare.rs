@@ -2,6 +2,7 @@
 
 use raftworks_sim::{ClusterSettings, Host, Run, ServerId, Setting, Span};
 
+use crate::t;
 use crate::tree::{Branch, SavedRun, Tree};
 use crate::words;
 
@@ -43,7 +44,7 @@ pub fn branches(tree: &Tree<SavedRun>, run: &Run) -> Vec<BranchView> {
 /// What a branch is called. The first one has a name in every language.
 pub fn name_of<R>(branch: &Branch<R>) -> String {
     if branch.name.is_empty() {
-        words::branches().original.to_owned()
+        t!("branch-original").to_owned()
     } else {
         branch.name.clone()
     }
@@ -97,20 +98,20 @@ pub fn compare(here: &Run, there: &Run) -> CompareView {
 fn fields(host: &Host) -> Vec<(&'static str, String)> {
     let server = host.server();
     let role = match (host.is_up(), host.is_paused()) {
-        (false, _) => words::branches().down.to_owned(),
-        (true, true) => words::branches().paused.to_owned(),
+        (false, _) => t!("branch-down").to_owned(),
+        (true, true) => t!("branch-paused").to_owned(),
         (true, false) => words::role_name(server.role()).to_owned(),
     };
     let last = server.log().last();
     let voted = server
         .voted_for()
-        .map_or(words::branches().nobody.to_owned(), |id| id.to_string());
+        .map_or(t!("branch-nobody").to_owned(), |id| id.to_string());
     vec![
-        (words::branches().role, role),
+        (t!("branch-role"), role),
         ("currentTerm", server.term().to_string()),
         ("votedFor", voted),
         (
-            words::branches().log_end,
+            t!("branch-log-end"),
             words::position(last.index.0, last.term.0),
         ),
         ("commitIndex", server.commit_index().to_string()),

@@ -9,7 +9,8 @@ use super::Selection;
 use super::pointed::Pointed;
 use super::query::class_of;
 use super::rows::Rows;
-use crate::words::{self, Language};
+use crate::i18n::{self, Language};
+use crate::words;
 
 /// The most sentences that are kept.
 const MOST_SENTENCES: usize = 400;
@@ -62,7 +63,7 @@ pub struct EventsView {
 impl Sentences {
     /// Finds the sentences of these events, which are in order.
     fn learn(&mut self, run: &Run, generation: u64, numbers: &[u64]) {
-        let generation = (generation, words::language());
+        let generation = (generation, i18n::language());
         if self.generation != generation || self.known.len() > MOST_SENTENCES {
             self.known.clear();
             self.generation = generation;
@@ -124,7 +125,7 @@ pub fn events(
         Some(EventRow {
             row,
             number,
-            time: words::time(brief.time.0),
+            time: i18n::time(brief.time.0),
             class: class_of(brief),
             lane: lane.unwrap_or_default(),
             text: sentences.known.get(&number).cloned().unwrap_or_default(),

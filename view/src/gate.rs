@@ -6,7 +6,7 @@ use raftworks_sim::{Action, Host, Index, Run, ServerId, Term, World};
 
 use crate::command::verb_of;
 use crate::situation::situation;
-use crate::words::situations;
+use crate::t;
 use crate::words::situations::remedy;
 
 /// How long the copy runs, in virtual microseconds: changes of members take a moment.
@@ -84,7 +84,7 @@ pub fn gate(run: &Run, actions: &[Action]) -> Option<Gate> {
         return None;
     }
     let world = run.world();
-    let (then, words) = (after(world, actions), situations());
+    let then = after(world, actions);
     let endangered = committed(world).filter(|known| is_in_danger(&then, *known));
     let stops = is_stuck(&then);
     if !stops && endangered.is_none() {
@@ -106,9 +106,9 @@ pub fn gate(run: &Run, actions: &[Action]) -> Option<Gate> {
         done.act(now, action.clone());
     }
     let (headline, more) = if is_lost {
-        (words.could_be_lost, words.why_lost.to_owned())
+        (t!("status-could-be-lost"), t!("status-why-lost").to_owned())
     } else {
-        (words.nobody_could_write, situation(&done).headline)
+        (t!("status-nobody-could-write"), situation(&done).headline)
     };
     let label = actions.first().map_or_else(String::new, verb_of);
     let at = actions.iter().find_map(|action| match action {
@@ -118,8 +118,8 @@ pub fn gate(run: &Run, actions: &[Action]) -> Option<Gate> {
     Some(Gate {
         headline,
         more,
-        first: first.map(|action| (words.first.with([&remedy(&action)]), action)),
-        anyway: (words.anyway.with([&label]), actions.to_vec()),
+        first: first.map(|action| (t!("status-first", remedy = remedy(&action)), action)),
+        anyway: (t!("status-anyway", label), actions.to_vec()),
         at,
     })
 }
@@ -157,7 +157,7 @@ mod tests {
     fn what_is_committed_is_not_given_up_unasked() {
         let lost = |text: &str, action: &str| {
             let gate = asked(text, action);
-            gate.is_some_and(|gate| gate.headline == situations().could_be_lost)
+            gate.is_some_and(|gate| gate.headline == t!("status-could-be-lost"))
         };
         // The others go on: two lead.
         assert!(lost("servers 5\n", "force members 1 on 1"));

@@ -7,6 +7,7 @@ use std::borrow::Cow;
 use raftworks_sim::{Host, Index, Role, ServerId, Time, World};
 
 use super::{Selection, term_class};
+use crate::t;
 use crate::words;
 
 /// One field and its value.
@@ -141,49 +142,65 @@ pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorV
 }
 
 fn server(host: &Host, now_us: u64) -> InspectorView {
-    let (core, words) = (host.server(), words::inspector());
-    let or_none = |id: Option<ServerId>| id.map_or(words.nobody.to_owned(), |id| id.to_string());
+    let core = host.server();
+    let or_none =
+        |id: Option<ServerId>| id.map_or(t!("inspector-nobody").to_owned(), |id| id.to_string());
     // A crash leaves what is on the disk.
     let in_memory = |index: Index| {
         if host.is_up() {
             index.to_string()
         } else {
-            words.lost.to_owned()
+            t!("inspector-lost").to_owned()
         }
     };
     let last = core.log().last();
     let mut fields = vec![
         field("currentTerm", &core.term()),
         field("votedFor", &or_none(core.voted_for())),
-        field(words.leader, &or_none(core.leader())),
-        field(words.log, &words.position.with([&last.index, &last.term])),
+        field(t!("inspector-leader"), &or_none(core.leader())),
+        field(
+            t!("inspector-log"),
+            &t!("inspector-position", index = last.index, term = last.term),
+        ),
         field("commitIndex", &in_memory(core.commit_index())),
         field("lastApplied", &in_memory(core.last_applied())),
-        field(words.on_disk, &words.to_index.with([&core.stable_index()])),
-        field(words.pending, &host.disk().pending().count()),
-        field(words.starts, &(host.incarnation() + 1)),
-        field(words.voters, &words::configuration(core.configuration())),
+        field(
+            t!("inspector-on-disk"),
+            &t!("inspector-to-index", index = core.stable_index()),
+        ),
+        field(t!("inspector-pending"), &host.disk().pending().count()),
+        field(t!("inspector-starts"), &(host.incarnation() + 1)),
+        field(
+            t!("inspector-voters"),
+            &words::configuration(core.configuration()),
+        ),
     ];
     if let Some(snapshot) = core.snapshot() {
         let (last, size) = (snapshot.last.index, snapshot.size_bytes);
         fields.push(field(
-            words.snapshot,
-            &&words.snapshot_to.with([&last, &size]),
+            t!("inspector-snapshot"),
+            &&t!("inspector-snapshot-to", last, size),
         ));
     }
     if let Some((snapshot, received)) = core.incoming_snapshot() {
         let size = snapshot.size_bytes;
         fields.push(field(
-            words.receives,
-            &&words.bytes_of.with([&received, &size]),
+            t!("inspector-receives"),
+            &&t!("inspector-bytes-of", received, size),
         ));
     }
     if let Some(target) = core.transfer_target() {
-        fields.push(field(words.hands_on, &words.server.with([&target])));
+        fields.push(field(
+            t!("inspector-transfers-to"),
+            &t!("inspector-server", server = target),
+        ));
     }
     if let Some(until) = core.lease_until() {
         let left = until.0.saturating_sub(now_us) / 10_000 * 10;
-        fields.push(field(words.lease, &words.lease_for.with([&left])));
+        fields.push(field(
+            t!("inspector-lease"),
+            &t!("inspector-lease-for", ms = left),
+        ));
     }
     if host.is_up() && !host.is_paused() {
         fields.extend(timer(host, now_us));
@@ -191,26 +208,29 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
     if core.role() == Role::Leader && host.is_up() {
         for progress in core.followers() {
             fields.push(Field {
-                name: words.server.with([&progress.id()]).into(),
-                value: words.progress.with([
-                    &progress.match_index(),
-                    &progress.next_index(),
-                    &words::mode(progress),
-                ]),
+                name: t!("inspector-server", server = progress.id()).into(),
+                value: t!(
+                    "inspector-progress",
+                    match_index = progress.match_index(),
+                    next_index = progress.next_index(),
+                    mode = words::mode(progress)
+                ),
             });
         }
     }
     let state = match (host.is_up(), host.is_paused()) {
-        (false, _) => words.down.to_owned(),
-        (true, true) => words.paused.with([&words::role_name(core.role())]),
-        (true, false) => words
-            .in_term
-            .with([&words::role_name(core.role()), &core.term()]),
+        (false, _) => t!("inspector-down").to_owned(),
+        (true, true) => t!("inspector-paused", role = words::role_name(core.role())),
+        (true, false) => t!(
+            "inspector-in-term",
+            role = words::role_name(core.role()),
+            term = core.term()
+        ),
     };
     let values = host.store().values();
     InspectorView::Server {
         id: host.id(),
-        title: words.server_title.with([&host.id(), &state]),
+        title: t!("inspector-server-title", server = host.id(), state),
         term_class: term_class(core.term()),
         fields,
         state: values.map(|(k, v)| (k.to_owned(), v.to_owned())).collect(),
@@ -221,40 +241,45 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
 fn timer(host: &Host, now_us: u64) -> Option<Field> {
     let core = host.server();
     let now = host.clock().shows(Time(now_us));
-    let (left, words) = (core.timer()?.0.saturating_sub(now.0), words::inspector());
+    let left = core.timer()?.0.saturating_sub(now.0);
     let name = if core.is_leader() {
-        words.next_heartbeat
+        t!("inspector-next-heartbeat")
     } else {
-        words.election_timeout
+        t!("inspector-election-timeout")
     };
     // Tenths of the span are enough: the ring shows the rest.
-    Some(field(name, &words.in_ms.with([&(left / 10_000 * 10)])))
+    Some(field(name, &t!("inspector-in-ms", ms = left / 10_000 * 10)))
 }
 
 fn client(world: &World, id: u32) -> InspectorView {
     let Some(client) = world.clients().get(id as usize) else {
         return InspectorView::Nothing;
     };
-    let words = words::inspector();
-    let hint = words.server.with([&client.leader_hint()]);
+    let hint = t!("inspector-server", server = client.leader_hint());
     let mut fields = vec![
-        field(words.completed, &client.completed()),
-        field(words.takes_for_leader, &hint),
+        field(t!("inspector-completed"), &client.completed()),
+        field(t!("inspector-assumed-leader"), &hint),
     ];
     if let Some(operation) = client.current() {
-        fields.push(field(words.waits_for, &operation.invocation));
-        fields.push(field(words.asked, &words.server.with([&operation.asked])));
-        fields.push(field(words.attempts, &operation.attempts));
+        fields.push(field(t!("inspector-waits-for"), &operation.invocation));
+        fields.push(field(
+            t!("inspector-asked"),
+            &t!("inspector-server", server = operation.asked),
+        ));
+        fields.push(field(t!("inspector-attempts"), &operation.attempts));
     }
     if let Some((invocation, answer)) = client.last_completed() {
         fields.push(field(
-            words.last,
+            t!("inspector-last"),
             &&format!("{invocation}: {}", words::answer_name(answer)),
         ));
     }
     let waiting = client.waiting().count();
     if waiting > 0 {
-        fields.push(field(words.after_that, &words.more.with([&waiting])));
+        fields.push(field(
+            t!("inspector-after-that"),
+            &t!("inspector-more", count = waiting),
+        ));
     }
     InspectorView::Client {
         title: words::client_name(id),

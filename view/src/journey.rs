@@ -2,6 +2,7 @@
 
 use raftworks_sim::{Index, Run, ServerId, Term, World};
 
+use crate::i18n;
 use crate::words;
 
 /// What a server has of an entry.
@@ -81,7 +82,7 @@ pub fn journey(run: &Run, id: ServerId, index: u64) -> Option<JourneyView> {
         let brief = run
             .outline()
             .and_then(|it| it.briefs().get(number as usize));
-        (number, words::time(brief.map_or(0, |brief| brief.time.0)))
+        (number, i18n::time(brief.map_or(0, |brief| brief.time.0)))
     };
     let stops = ids.iter().map(|&id| {
         let place = having.iter().position(|it| *it == id);

@@ -22,6 +22,7 @@ pub mod escape;
 pub mod events;
 pub mod fixed;
 pub mod gate;
+pub mod i18n;
 pub mod inspector;
 pub mod job;
 pub mod journey;
@@ -139,7 +140,7 @@ pub struct CaptionView {
 
 /// A text of the scenario, in the language of the page where it has it.
 pub fn told(world: &World, text: &str) -> Arc<str> {
-    let language = words::language().code();
+    let language = i18n::language().code();
     Arc::from(world.scenario().in_language(language, text))
 }
 

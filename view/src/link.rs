@@ -15,6 +15,7 @@ use raftworks_sim::run::{MAX_RENUMBERED, renumber};
 use raftworks_sim::scenario::{ParseError, parse_run_action};
 use raftworks_sim::{Run, RunAction, Scenario};
 
+use crate::i18n;
 use crate::page::Room;
 use crate::{scenarios, words};
 
@@ -293,8 +294,8 @@ pub fn room(fragment: &str) -> Option<Room> {
 }
 
 /// The language that the query of an address asks for.
-pub fn language(query: &str) -> Option<words::Language> {
-    words::Language::of(value(&pairs(query).ok()?, LANGUAGE)?)
+pub fn language(query: &str) -> Option<i18n::Language> {
+    i18n::Language::from_tag(value(&pairs(query).ok()?, LANGUAGE)?)
 }
 
 /// Whether whoever opens this address sees the run play at once.

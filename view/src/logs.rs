@@ -3,6 +3,7 @@
 use raftworks_sim::{Host, Index, Payload, Role, ServerId, World};
 
 use super::term_class;
+use crate::t;
 use crate::words;
 
 /// One cell.
@@ -150,10 +151,10 @@ fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> RowView 
 /// What a server is, where a line about it says so: nothing of a follower.
 pub(crate) fn role_of(host: &Host) -> &'static str {
     match (host.is_up(), host.server().role()) {
-        (false, _) => words::stage().down,
+        (false, _) => t!("cluster-down"),
         (true, Role::Follower) => "",
-        (true, Role::Candidate) => words::stage().short_candidate,
-        (true, Role::PreCandidate) => words::stage().short_pre_candidate,
+        (true, Role::Candidate) => t!("cluster-short-candidate"),
+        (true, Role::PreCandidate) => t!("cluster-short-pre-candidate"),
         (true, role) => words::role_name(role),
     }
 }
@@ -170,11 +171,10 @@ fn entry(host: &Host, index: Index) -> Option<EntryView> {
         Payload::Configuration(_) => "configuration",
         Payload::Omitted => "omitted",
     };
-    let words = words::stage();
     let state = match (committed, durable) {
-        (true, _) => words.committed,
-        (false, true) => words.uncommitted,
-        (false, false) => words.unsynced,
+        (true, _) => t!("cluster-committed"),
+        (false, true) => t!("cluster-uncommitted"),
+        (false, false) => t!("cluster-unsynced"),
     };
     Some(EntryView {
         term: entry.term.0,
@@ -183,7 +183,13 @@ fn entry(host: &Host, index: Index) -> Option<EntryView> {
         applied: index <= server.last_applied(),
         durable,
         kind,
-        title: words.entry.with([&index, &entry.term, &what, &state]),
+        title: t!(
+            "cluster-entry",
+            index,
+            term = entry.term,
+            payload = what,
+            state
+        ),
     })
 }
 

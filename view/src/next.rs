@@ -6,6 +6,8 @@ use raftworks_sim::{
 
 use super::pointed::Pointed;
 use super::{Selection, term_class};
+use crate::i18n;
+use crate::t;
 use crate::words;
 
 /// The most that is listed.
@@ -82,7 +84,7 @@ pub fn next(run: &Run, now_us: u64) -> NextView {
         };
         let mut own = blank(format!("own-{}", action.number), "plan");
         own.in_us = Some(action.time.0.saturating_sub(now_us));
-        own.time = words::time(action.time.0);
+        own.time = i18n::time(action.time.0);
         own.text = words::your_action(&action.action);
         rows.insert(place, own);
     }
@@ -112,13 +114,13 @@ fn row(run: &Run, now_us: u64, coming: &Upcoming) -> NextRow {
         }
         Coming::Write(server, write) => {
             let mut row = blank(format!("write-{server}-{}", write.0), "write");
-            row.text = words::panels().coming_write.with([server]);
+            row.text = t!("panel-coming-write", server);
             row.selection = Selection::Server(*server);
             row
         }
         Coming::Applied(server) => {
             let mut row = blank(format!("applied-{server}"), "write");
-            row.text = words::panels().coming_applied.with([server]);
+            row.text = t!("panel-coming-applied", server);
             row.selection = Selection::Server(*server);
             row
         }
@@ -142,7 +144,7 @@ fn row(run: &Run, now_us: u64, coming: &Upcoming) -> NextRow {
         _ => Pointed::selection(row.selection, servers),
     };
     row.in_us = coming.at.map(|at| at.0.saturating_sub(now_us));
-    row.time = coming.at.map(|at| words::time(at.0)).unwrap_or_default();
+    row.time = coming.at.map(|at| i18n::time(at.0)).unwrap_or_default();
     row
 }
 

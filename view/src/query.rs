@@ -10,7 +10,7 @@ mod read;
 use raftworks_sim::coverage::{all_decisions, decision_words};
 use raftworks_sim::{Body, Brief, Event, EventKind, LossReason, Marks, Note, Packet, What};
 
-use crate::words::small;
+use crate::i18n::fold_case;
 
 pub use read::{Problem, QueryError, complete, read, value_of, with_value};
 
@@ -257,7 +257,7 @@ impl Query {
         if texts.peek().is_none() {
             return true;
         }
-        let sentence = small(&sentence());
+        let sentence = fold_case(&sentence());
         texts.all(|it| {
             let says = |value: &Value| matches!(value, Value::Text(text) if sentence.contains(text.as_str()));
             it.values.iter().any(says) != it.not

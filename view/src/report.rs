@@ -5,8 +5,10 @@ use std::cell::RefCell;
 use raftworks_labs::report::{Aftermath, Report};
 use raftworks_sim::{Action, EventKind, Run, RunAction};
 
+use crate::i18n::span;
 use crate::inspector::{About, Field};
-use crate::words::{event_sentence, situations, span};
+use crate::t;
+use crate::words::event_sentence;
 
 /// Reports on the last thing that the reader did to the cluster. It goes on where it was, so
 /// that it can be asked as often as one likes.
@@ -85,32 +87,31 @@ fn watch(run: &Run, done: &[RunAction]) -> Option<Watched> {
 }
 
 fn about(title: String, report: &Report) -> About {
-    let words = situations();
     let mut fields = vec![
         (
-            words.writes_stopped,
+            t!("status-writes-stopped"),
             match report.without_writes_us {
-                0 => words.never.to_owned(),
-                us => words.so_long.with([&span(us)]),
+                0 => t!("status-never").to_owned(),
+                us => t!("status-so-long", duration = span(us)),
             },
         ),
         (
-            words.caught_up,
+            t!("status-caught-up"),
             match report.caught_up_us.unwrap_or(0) {
-                0 => words.at_once.to_owned(),
-                us => words.after.with([&span(us)]),
+                0 => t!("status-at-once").to_owned(),
+                us => t!("status-after", duration = span(us)),
             },
         ),
     ];
     if report.answered > 0 {
-        fields.push((words.longest_wait, span(report.slowest_us)));
+        fields.push((t!("status-longest-wait"), span(report.slowest_us)));
     }
     let agree = if report.agree {
-        words.agree
+        t!("status-agree")
     } else {
-        words.differ
+        t!("status-differ")
     };
-    fields.push((words.logs_and_values, agree.to_owned()));
+    fields.push((t!("status-logs-and-values"), agree.to_owned()));
     let fields = fields.into_iter().map(|(name, value)| Field {
         name: name.into(),
         value,

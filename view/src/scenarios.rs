@@ -5,7 +5,7 @@ use raftworks_scenarios::{CHAPTERS, EXAMPLES};
 use raftworks_sim::Rule;
 
 use crate::command::Kind;
-use crate::words;
+use crate::i18n;
 
 /// A scenario file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -173,7 +173,7 @@ impl ScenarioFile {
 
     /// Returns the title in the current language, without parsing the scenario.
     pub fn title(&self) -> &'static str {
-        let translation = format!("in {} ", words::language().code());
+        let translation = format!("in {} ", i18n::language().code());
         let mut lines = self
             .text()
             .lines()
@@ -214,16 +214,16 @@ mod tests {
     fn every_scenario_tells_all_of_its_texts_in_every_language() {
         for file in LIST {
             let scenario = Scenario::parse(file.text()).unwrap();
-            for language in words::LANGUAGES.into_iter().skip(1) {
+            for language in i18n::LANGUAGES.into_iter().skip(1) {
                 for text in scenario.texts() {
                     let translation = scenario.translation(language.code(), text);
                     let other = translation.is_some_and(|other| other != text);
                     assert!(other, "{}: {text}", file.key);
                 }
-                words::choose(language);
+                i18n::set_language(language);
                 let translated = scenario.in_language(language.code(), &scenario.title);
                 assert_eq!(translated, file.title());
-                words::choose(words::Language::English);
+                i18n::set_language(i18n::Language::English);
             }
         }
     }

@@ -14,8 +14,12 @@ use raftworks_sim::{
     Action, Leave, MemberChange, Members, Run, Selector, ServerId, Setting, World,
 };
 
-use crate::words::situations::{Trouble, capital, number, of, remedy, who};
-use crate::words::{broken, rule_text, situations};
+use crate::about_servers;
+use crate::t;
+use crate::words::rule_text;
+use crate::words::situations::{
+    Trouble, capital, leader_trouble, number, remedy, server_trouble, shared_trouble, who,
+};
 use cluster::Cluster;
 pub use request::what;
 
@@ -77,12 +81,11 @@ pub fn situation(run: &Run) -> Situation {
 
 /// A leader commits what clients write.
 fn served(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
-    let words = situations();
     let restless = cluster.restless();
     let elections = disturbance(cluster.world, &restless);
     if !cluster.out.is_empty() {
         let more = [
-            words.serves.with([&leader]),
+            t!("status-serves", leader),
             if restless.is_empty() {
                 spare(cluster)
             } else {
@@ -94,9 +97,10 @@ fn served(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
             .with(cluster.outlook.remedies());
     }
     if let Some(&removed) = restless.first() {
-        let more = [elections, words.serves.with([&leader])];
+        let more = [elections, t!("status-serves", leader)];
         let stop = Action::Crash(Selector::Server(removed));
-        return Situation::new(words.removed.with([&removed]), &more, vec![removed]).with([stop]);
+        return Situation::new(t!("status-removed", server = removed), &more, vec![removed])
+            .with([stop]);
     }
     without_rules(cluster.world)
         .or_else(|| changing(cluster))
@@ -107,91 +111,98 @@ fn served(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
 /// What is good about those that are left.
 fn left(cluster: &Cluster<'_>) -> &'static str {
     if cluster.has_majorities() {
-        situations().majority_left
+        t!("status-majority-left")
     } else {
-        situations().enough_left
+        t!("status-enough-left")
     }
 }
 
 /// Nothing is wrong.
 fn well(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
-    let words = situations();
     if let Some(violation) = cluster.world.violations().first() {
-        let violated = broken().is_violated.with([&violation.property.name()]);
-        return Situation::new(words.leads.with([&leader]), &[violated + "."], vec![leader]);
+        let violated = t!(
+            "counterexample-is-violated",
+            property = violation.property.name()
+        );
+        return Situation::new(t!("status-leads", leader), &[violated + "."], vec![leader]);
     }
     if cluster.voters.len() == 1 {
-        let more = [words.alone_more.to_owned()];
-        return Situation::new(words.alone.with([&leader]), &more, vec![leader]);
+        let more = [t!("status-alone-more").to_owned()];
+        return Situation::new(t!("status-alone", leader), &more, vec![leader]);
     }
     let (quorums, all) = (cluster.quorums(), number(cluster.voters.len()));
     let (commit, elect) = (number(quorums.commit), number(quorums.election));
     let rule = if cluster.has_majorities() {
-        words.commits.with([&commit, &all])
+        t!("status-commits", commit, total = all)
     } else {
-        words.elects_and_commits.with([&commit, &all, &elect])
+        t!("status-elects-and-commits", commit, total = all, elect)
     };
     let spare = cluster.voters.len() - quorums.commit.max(quorums.election);
     let may_fail = match spare {
-        0 => words.none_may_fail.to_owned(),
-        _ if !cluster.has_successor() => words.no_successor.to_owned(),
-        1 => words.one_may_fail.to_owned(),
-        _ => capital(&words.many_may_fail.with([&number(spare)])),
+        0 => t!("status-none-may-fail").to_owned(),
+        _ if !cluster.has_successor() => t!("status-no-successor").to_owned(),
+        1 => t!("status-one-may-fail").to_owned(),
+        _ => capital(&t!("status-many-may-fail", spare = number(spare))),
     };
-    let part = |ids: &[ServerId], text| match ids {
-        [] => String::new(),
-        _ => of(ids, text),
-    };
+    let learners = cluster.members().map_or(&[][..], Members::learners);
+    let witnesses = cluster.members().map_or(&[][..], Members::witnesses);
     let more = [
         capital(&rule),
         may_fail,
-        part(
-            cluster.members().map_or(&[], Members::learners),
-            &words.learns,
-        ),
-        part(
-            cluster.members().map_or(&[], Members::witnesses),
-            &words.witness,
-        ),
+        match learners {
+            [] => String::new(),
+            ids => about_servers!(ids, "status-learns"),
+        },
+        match witnesses {
+            [] => String::new(),
+            ids => about_servers!(ids, "status-witness"),
+        },
     ];
-    Situation::new(words.well.with([&leader]), &more, vec![leader])
+    Situation::new(t!("status-healthy", leader), &more, vec![leader])
 }
 
 /// How many more may fail.
 fn spare(cluster: &Cluster<'_>) -> String {
-    let (words, quorums) = (situations(), cluster.quorums());
+    let quorums = cluster.quorums();
     if cluster.configuration().is_joint() {
         return both_needed(cluster);
     }
     if !cluster.has_majorities() && cluster.left() <= quorums.election {
-        return words.no_successor.to_owned();
+        return t!("status-no-successor").to_owned();
     }
     let spare = cluster.left().saturating_sub(quorums.commit);
     match spare {
-        0 => words.next_stops_all.to_owned(),
-        _ if !cluster.has_successor() => words.no_successor.to_owned(),
-        1 => words.one_more_may_fail.to_owned(),
-        _ => capital(&words.many_more_may_fail.with([&number(spare)])),
+        0 => t!("status-next-stops-all").to_owned(),
+        _ if !cluster.has_successor() => t!("status-no-successor").to_owned(),
+        1 => t!("status-one-more-may-fail").to_owned(),
+        _ => capital(&t!("status-many-more-may-fail", spare = number(spare))),
     }
 }
 
 /// Nobody leads, but somebody will.
 fn leaderless(cluster: &Cluster<'_>) -> Situation {
-    let words = situations();
     if let Some((leader, trouble)) = cluster.unnoticed() {
-        let headline = format!("{} {}", words.troubles.of(trouble).leader, words.unnoticed);
+        let headline = format!("{} {}", leader_trouble(trouble), t!("status-unnoticed"));
         let several = match cluster.out.len() {
             1 => String::new(),
             _ => missing(cluster, left(cluster)),
         };
-        let more = [several, words.will_notice.to_owned(), in_vain(cluster)];
+        let more = [
+            several,
+            t!("status-will-notice").to_owned(),
+            in_vain(cluster),
+        ];
         return Situation::new(headline, &more, vec![leader]).with(cluster.outlook.remedies());
     }
     let (needed, all) = (cluster.quorums().election, cluster.voters.len());
     let wins = if cluster.configuration().is_joint() {
         both_needed(cluster)
     } else {
-        words.votes_win.with([&number(needed), &number(all)])
+        t!(
+            "status-votes-win",
+            needed = number(needed),
+            total = number(all)
+        )
     };
     let could = |id: &ServerId| cluster.outlook.could_win(*id);
     let winners: Vec<ServerId> = cluster.voters.iter().copied().filter(could).collect();
@@ -200,18 +211,26 @@ fn leaderless(cluster: &Cluster<'_>) -> Situation {
     }
     let (behind, rivals) = (cluster.behind(), cluster.rivals());
     let who_wins = match &behind[..] {
-        _ if rivals.len() > 1 => capital(&words.rivals.with([&who(&rivals)])),
-        [] if winners.len() < cluster.left() => of(&winners, &words.only_can_win),
+        _ if rivals.len() > 1 => capital(&t!("status-rivals", servers = who(&rivals))),
+        [] if winners.len() < cluster.left() => about_servers!(&winners, "status-only-can-win"),
         [] => String::new(),
-        behind => of(behind, &words.cannot_win),
+        behind => about_servers!(behind, "status-cannot-win"),
     };
     let in_vain = in_vain(cluster);
     let headline = if !cluster.out.is_empty() {
-        missing(cluster, words.election_decides)
+        missing(cluster, t!("status-election-decides"))
     } else if in_vain.is_empty() {
-        format!("{} {}", words.nobody_leads, words.election_decides)
+        format!(
+            "{} {}",
+            t!("status-nobody-leads"),
+            t!("status-election-decides")
+        )
     } else {
-        format!("{} {}", words.leader_lost_majority, words.election_decides)
+        format!(
+            "{} {}",
+            t!("status-leader-lost-majority"),
+            t!("status-election-decides")
+        )
     };
     let help = cluster.outlook.remedies();
     Situation::new(headline, &[wins, who_wins, in_vain], winners).with(help)
@@ -220,7 +239,6 @@ fn leaderless(cluster: &Cluster<'_>) -> Situation {
 /// Those who could win still hear a leader that commits nothing, and nobody else is listened
 /// to: no election comes.
 fn nobody_asks(cluster: &Cluster<'_>, winners: &[ServerId]) -> Option<Situation> {
-    let words = situations();
     let leaders = cluster.leads_in_vain();
     let hears = |id: &ServerId| {
         let mut leaders = leaders.iter();
@@ -230,10 +248,14 @@ fn nobody_asks(cluster: &Cluster<'_>, winners: &[ServerId]) -> Option<Situation>
         return None;
     }
     let checks = leaders.iter().all(|&id| checks_quorum(cluster.world, id));
-    let headline = format!("{} {}", words.leader_lost_majority, words.nothing_commits);
+    let headline = format!(
+        "{} {}",
+        t!("status-leader-lost-majority"),
+        t!("status-nothing-commits")
+    );
     let more = [
-        of(winners, &words.hears_leader),
-        if checks { words.steps_down } else { "" }.to_owned(),
+        about_servers!(winners, "status-hears-leader"),
+        if checks { t!("status-steps-down") } else { "" }.to_owned(),
         request::waits(cluster),
     ];
     Some(Situation::new(headline, &more, leaders).with(cluster.outlook.remedies()))
@@ -241,7 +263,6 @@ fn nobody_asks(cluster: &Cluster<'_>, winners: &[ServerId]) -> Option<Situation>
 
 /// Nothing can be committed, and that will stay so.
 fn stuck(cluster: &Cluster<'_>) -> Situation {
-    let words = situations();
     let own = cluster.trouble(cluster.center.id());
     let unheard = cluster.leads() && cluster.left() == 1;
     let unheard = unheard
@@ -256,17 +277,17 @@ fn stuck(cluster: &Cluster<'_>) -> Situation {
         own.filter(|_| cluster.leads())
     };
     let means = if cluster.leads() {
-        words.nothing_commits
+        t!("status-nothing-commits")
     } else {
-        words.nobody_can_lead
+        t!("status-nobody-can-lead")
     };
     let headline = match of_leader {
-        Some(trouble) => format!("{} {means}", words.troubles.of(trouble).leader),
+        Some(trouble) => format!("{} {means}", leader_trouble(trouble)),
         None => missing(cluster, means),
     };
     let checks = checks_quorum(cluster.world, cluster.center.id());
     let steps_down = if cluster.leads() && checks && own.is_none() {
-        words.steps_down.to_owned()
+        t!("status-steps-down").to_owned()
     } else {
         String::new()
     };
@@ -280,55 +301,52 @@ fn stuck(cluster: &Cluster<'_>) -> Situation {
 
 /// What it would take to lead, or to commit.
 fn lacks(cluster: &Cluster<'_>, of_leader: Option<Trouble>) -> String {
-    let (words, quorums) = (situations(), cluster.quorums());
+    let quorums = cluster.quorums();
     let all = number(cluster.voters.len());
     let (elect, commit) = (number(quorums.election), number(quorums.commit));
     let leader = cluster.center.id();
     let behind = cluster.behind();
     match of_leader {
-        Some(Trouble::DiskFull) => words.leader_is_full.to_owned(),
-        Some(Trouble::Mute) => words.hears_nobody.to_owned(),
+        Some(Trouble::DiskFull) => t!("status-leader-is-full").to_owned(),
+        Some(Trouble::Mute) => t!("status-hears-nobody").to_owned(),
         _ if cluster.voters.len() == 1 => String::new(),
         _ if cluster.configuration().is_joint() => both_needed(cluster),
-        Some(_) => capital(&words.commits.with([&commit, &all])),
+        Some(_) => capital(&t!("status-commits", commit, total = all)),
         None if cluster.leads() && cluster.left() == 1 => {
-            words.has_nobody.with([&leader, &commit, &all])
+            t!("status-has-nobody", leader, commit, total = all)
         }
         None if cluster.leads() => {
             let left = number(cluster.left());
-            words.has_too_few.with([&leader, &commit, &all, &left])
+            t!("status-has-too-few", leader, commit, total = all, left)
         }
-        None if !behind.is_empty() => of(&behind, &words.cannot_win),
-        None => words.needs.with([&elect, &all]),
+        None if !behind.is_empty() => about_servers!(&behind, "status-cannot-win"),
+        None => t!("status-needs", elect, total = all),
     }
 }
 
 /// Who is missing, and what that means.
 fn missing(cluster: &Cluster<'_>, means: &str) -> String {
-    let words = situations();
     let Some(&(first, kind)) = cluster.out.first() else {
         return means.to_owned();
     };
     let same = cluster.out.iter().all(|(_, trouble)| *trouble == kind);
     let kind = if same { kind } else { Trouble::Missing };
     let missing = match cluster.out.len() {
-        1 => words.troubles.of(kind).one.with([&first]),
-        all if all == cluster.voters.len() && kind == Trouble::Down => words.all_down.to_owned(),
-        several => {
-            let (several, all) = (number(several), number(cluster.voters.len()));
-            capital(&words.troubles.of(kind).several.with([&several, &all]))
+        1 => server_trouble(kind, first),
+        all if all == cluster.voters.len() && kind == Trouble::Down => {
+            t!("status-all-down").to_owned()
         }
+        several => shared_trouble(kind, several, cluster.voters.len()),
     };
     format!("{missing} {means}")
 }
 
 /// What servers do that hear no leader, and are heard.
 fn disturbance(world: &World, restless: &[ServerId]) -> String {
-    let words = situations();
     match restless {
         [] => String::new(),
-        _ if is_protected(world) => of(restless, &words.ignored),
-        _ => of(restless, &words.unseats),
+        _ if is_protected(world) => about_servers!(restless, "status-ignored"),
+        _ => about_servers!(restless, "status-disrupts"),
     }
 }
 
@@ -348,19 +366,19 @@ fn checks_quorum(world: &World, leader: ServerId) -> bool {
 fn in_vain(cluster: &Cluster<'_>) -> String {
     match &cluster.leads_in_vain()[..] {
         [] => String::new(),
-        others => of(others, &situations().leads_in_vain),
+        others => about_servers!(others, "status-stale-leader"),
     }
 }
 
 /// A rule is off: whatever else is true, this is not Raft.
 fn without_rules(world: &World) -> Option<Situation> {
-    let (words, off) = (situations(), world.rules_off());
+    let off = world.rules_off();
     let rule = *off.first()?;
     let headline = match off.len() {
-        1 => words.rule_off.to_owned(),
-        several => capital(&words.rules_off.with([&number(several)])),
+        1 => t!("status-rule-off").to_owned(),
+        several => capital(&t!("status-rules-off", rules = number(several))),
     };
-    let more = [words.not_raft.with([&rule_text(rule).sentence])];
+    let more = [t!("status-not-raft", rule = rule_text(rule).sentence)];
     let on = off
         .iter()
         .map(|&rule| Action::Switch(Setting::Rule(rule, true)));
@@ -369,13 +387,12 @@ fn without_rules(world: &World) -> Option<Situation> {
 
 /// The members change by joint consensus (§6).
 fn changing(cluster: &Cluster<'_>) -> Option<Situation> {
-    let words = situations();
     let configuration = cluster.configuration();
     let outgoing = configuration.outgoing()?;
     let stays = configuration.leave() == Leave::OnRequest;
     let more = [
         both_needed(cluster),
-        if stays { words.stays_joint } else { "" }.to_owned(),
+        if stays { t!("status-stays-joint") } else { "" }.to_owned(),
     ];
     let mut about = outgoing.voters().to_vec();
     about.extend(configuration.voters());
@@ -386,7 +403,7 @@ fn changing(cluster: &Cluster<'_>) -> Option<Situation> {
         by: None,
     };
     let help = stays.then_some(leave);
-    Some(Situation::new(words.joint.to_owned(), &more, about).with(help))
+    Some(Situation::new(t!("status-joint").to_owned(), &more, about).with(help))
 }
 
 fn both_needed(cluster: &Cluster<'_>) -> String {
@@ -396,21 +413,20 @@ fn both_needed(cluster: &Cluster<'_>) -> String {
         voters(configuration.outgoing()),
         voters(configuration.members()),
     );
-    situations().both_needed.with([&old, &new])
+    t!("status-both-needed", old, new)
 }
 
 /// Only servers without a vote are missing.
 fn learners_missing(cluster: &Cluster<'_>, leader: ServerId) -> Option<Situation> {
-    let words = situations();
     let learners = cluster.members()?.learners().iter().copied();
     let missing = learners.filter(|&id| cluster.trouble(id).is_some());
     let missing: Vec<ServerId> = missing.collect();
     let headline = match &missing[..] {
         [] => return None,
-        [one] => words.learner_missing.with([one]),
-        _ => words.learners_missing.to_owned(),
+        [one] => t!("status-learner-missing", server = one),
+        _ => t!("status-learners-missing").to_owned(),
     };
-    let more = [words.serves.with([&leader])];
+    let more = [t!("status-serves", leader)];
     Some(Situation::new(headline, &more, missing).with(cluster.outlook.remedies()))
 }
 

@@ -5,6 +5,7 @@ use raftworks_sim::order::sort_few_by_key;
 
 use crate::picture::Point;
 use crate::picture::svg::{Anchor, Drawing};
+use crate::t;
 use crate::timeline::{Beat, BeatKind, TimelineView, WIDTH};
 use crate::words;
 
@@ -41,7 +42,7 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[Step]) -> String {
             "band nobody".to_owned()
         };
         drawing.rectangle(&class, at, size, 0.0);
-        let name = words::picture().term.with([&band.term]);
+        let name = t!("picture-term", term = band.term);
         if band.led && size.0 > name.chars().count() as f64 * LETTER + 14.0 {
             let class = ["band-n ", &band.term_class].concat();
             drawing.text(&class, at.plus(8.0, 14.5), 12.0, Anchor::Start, name);

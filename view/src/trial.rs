@@ -6,6 +6,7 @@ use std::sync::Arc;
 use raftworks_sim::scenario::{Judge, Verdict};
 use raftworks_sim::{Run, Scenario};
 
+use crate::t;
 use crate::words;
 
 /// How many other seeds are tried, from this one on.
@@ -66,7 +67,7 @@ pub fn trial(scenario: Scenario) -> Vec<Tried> {
         let what = words::line_says(expectation.line, &expectation.to_string());
         tried(&what, fault, seeds)
     });
-    let properties = tried(words::editor().properties_hold, unexpected, seeds);
+    let properties = tried(t!("editor-properties-hold"), unexpected, seeds);
     expectations.chain([properties]).collect()
 }
 

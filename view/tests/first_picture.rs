@@ -11,11 +11,12 @@ use std::sync::Arc;
 
 use raftworks_sim::{Run, Scenario, Time};
 use raftworks_view::escape;
+use raftworks_view::i18n::{self, Language};
 use raftworks_view::narration::{split, until_next_sentence};
 use raftworks_view::picture::Room;
 use raftworks_view::picture::film::{Cut, Subject, film};
 use raftworks_view::scenarios::{chapter_file, chapters};
-use raftworks_view::words::{self, Language};
+use raftworks_view::t;
 
 const PAGE: &str = "../static/first.html";
 const STYLE: &str = "../static/first.css";
@@ -73,11 +74,9 @@ fn first_picture() -> (String, String) {
 
     let title = &run.scenario().title;
     let place = |language| {
-        words::choose(language);
-        let place = words::player().chapter;
-        let place = place.with([&1, &chapters()]);
-        words::choose(Language::English);
-        place
+        i18n::with_language(language, || {
+            t!("player-chapter", chapter = 1, chapters = chapters())
+        })
     };
     let mut page = "<section class=\"words\"><div class=\"where\">".to_owned();
     page += &in_both("b", "", title, run.scenario().in_language("de", title));

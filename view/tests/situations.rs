@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use raftworks_sim::{Run, Scenario, Time};
+use raftworks_view::i18n::{Language, set_language};
 use raftworks_view::situation::{Situation, situation};
-use raftworks_view::words::{Language, choose};
 
 /// The run of a scenario at this time.
 fn run_of(text: &str, at_us: u64) -> Run {
@@ -414,9 +414,9 @@ fn german_says_the_same() {
     ];
     for row in TABLE {
         let (run, seen) = seen(row);
-        choose(Language::German);
+        set_language(Language::German);
         let german = situation(&run);
-        choose(Language::English);
+        set_language(Language::English);
         let texts = |said: &Situation| {
             let labels = said.help.iter().map(|(label, _)| label.clone());
             let all: Vec<String> = labels.chain([said.more.clone()]).collect();

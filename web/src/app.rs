@@ -13,11 +13,11 @@ use std::rc::Rc;
 
 use raftworks_view::command::{Command, File, Move};
 use raftworks_view::gate::gate;
+use raftworks_view::i18n;
 use raftworks_view::labs::{Known, LabView};
 use raftworks_view::pace::{Pace, next_speed};
 use raftworks_view::page::{Change, Page, Panel, Projection, Room};
 use raftworks_view::picture::film::Subject;
-use raftworks_view::words;
 use yew::prelude::*;
 
 use crate::browser;
@@ -185,7 +185,7 @@ fn perform(
         Command::Branch(id) => player.switch_branch(id),
         Command::Docs => browser::open_tab(browser::BOOK),
         Command::Theme => browser::next_theme(),
-        Command::Language => language::speak(player, words::language().next()),
+        Command::Language => language::speak(player, i18n::language().next()),
         Command::Save(subject, file) => save(player, subject, file),
         Command::Write => change.dispatch(Change::Controls(raftworks_view::Selection::Client(0))),
     }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use raftworks_sim::trace::engine;
-use raftworks_view::words::time;
+use raftworks_view::i18n::time;
 use serde_json::{Value, json};
 
 use super::examine::{EXPECTATION, Examined, Failure};

@@ -225,7 +225,7 @@ fn lost_connection(browser: &Browser<'_>, server: &Server) -> Step {
 }
 
 fn lost_language(browser: &Browser<'_>, server: &Server) -> Step {
-    block(browser, &["*german-*"])?;
+    block(browser, &["*translations-*"])?;
     visit(browser, server, "index.html?lang=de")?;
     browser.wait_ready()?;
     wait_for(browser, "[data-part=download-failed]")?;

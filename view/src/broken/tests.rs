@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use super::*;
+use crate::i18n::{self, LANGUAGES, Language};
 use crate::rules::example;
 use crate::run_of;
-use crate::words::{LANGUAGES, Language};
 use raftworks_sim::{Action, Scenario, Setting, Time};
 
 /// The example of a rule, played to its end.
@@ -23,7 +23,7 @@ fn the_example_of_each_rule_tells_its_story_in_every_language() {
         let run = played(rule);
         let name = rule.name();
         for language in LANGUAGES {
-            words::choose(language);
+            i18n::set_language(language);
             let story = broken(&run).unwrap_or_else(|| panic!("{name}: no story"));
             let count = story.steps.len();
             assert!((2..=7).contains(&count), "{name}: {count} steps");
@@ -37,7 +37,7 @@ fn the_example_of_each_rule_tells_its_story_in_every_language() {
                 assert!(text.ends_with('.') && !text.contains(['{', '}']), "{text}");
             }
         }
-        words::choose(Language::English);
+        i18n::set_language(Language::English);
     }
 }
 

@@ -6,14 +6,16 @@ use raftworks_sim::{Action, Rule, Run, Setting, World};
 
 use super::{Command, Kind, Offer, always, verbs};
 use crate::controls::{Effect, Input, Scope, controls};
+use crate::i18n;
 use crate::page::Change;
+use crate::t;
 use crate::{Selection, labs, scenarios, why, words};
 
 /// Everything that can be found by a few letters at this moment.
 pub fn all(run: &Run, selection: Selection) -> Vec<Offer> {
     let mut all = all_named(run, selection);
-    if words::language() != words::Language::English {
-        let english = words::in_english(|| all_named(run, selection));
+    if i18n::language() != i18n::Language::English {
+        let english = i18n::with_language(i18n::Language::English, || all_named(run, selection));
         for (offer, english) in all.iter_mut().zip(english) {
             offer.english = [&english.name, " ", english.also].concat();
         }
@@ -40,9 +42,9 @@ fn all_named(run: &Run, selection: Selection) -> Vec<Offer> {
     all.extend(Rule::all().into_iter().map(|rule| of_rule(world, rule)));
     let questions = why::questions(run, selection).into_iter();
     all.extend(questions.map(|question| Offer {
-        name: words::why().asked.with([&words::question(question)]),
+        name: t!("why-asked", question = words::question(question)),
         also: if question == Question::Silence {
-            words::why().no_progress
+            t!("why-no-progress")
         } else {
             ""
         },
@@ -109,9 +111,9 @@ const MOST_FOUND: usize = 60;
 /// The commands that have all of these words in their name, or in what people would call
 /// them. What is an action of the scenario language can be done, too.
 pub fn found(offers: &[Offer], typed: &str) -> Vec<Offer> {
-    let wanted = words::small(typed.trim());
+    let wanted = i18n::fold_case(typed.trim());
     let fits = |offer: &Offer| {
-        let known = [&*offer.name, offer.also, &*offer.english].map(words::small);
+        let known = [&*offer.name, offer.also, &*offer.english].map(i18n::fold_case);
         let mut parts = wanted.split_whitespace();
         parts.all(|word| known.iter().any(|text| text.contains(word)))
     };
@@ -121,12 +123,12 @@ pub fn found(offers: &[Offer], typed: &str) -> Vec<Offer> {
     let mut found: Vec<Offer> = fitting.cloned().collect();
     // Whoever types a symptom wants it explained, and Enter must not do it to their cluster.
     let is_named =
-        |offer: &Offer| offer.kind == Kind::Do && words::small(&offer.name).contains(&wanted);
+        |offer: &Offer| offer.kind == Kind::Do && i18n::fold_case(&offer.name).contains(&wanted);
     let is_explained = |offer: &Offer| matches!(offer.command, Command::Scenario(_));
     let is_symptom = found.iter().any(is_explained) && !found.iter().any(is_named);
     // Of each kind, names that begin with what was typed come first.
     found.sort_by_key(|offer| {
-        let begins = words::small(&offer.name).starts_with(&wanted);
+        let begins = i18n::fold_case(&offer.name).starts_with(&wanted);
         (is_symptom && offer.kind == Kind::Do, offer.kind, !begins)
     });
     found.truncate(MOST_FOUND);

@@ -1,7 +1,10 @@
 //! What is offered is found by the words people use, and can be done.
 
 use super::*;
+use crate::command_name;
+use crate::i18n;
 use crate::run_of;
+use crate::t;
 
 fn everything(text: &str) -> Vec<Offer> {
     all(&run_of(text, 1_000_000), Selection::Nothing)
@@ -16,12 +19,11 @@ fn things_are_found_by_what_people_call_them() {
             .next()
             .map(|offer| offer.name)
     };
-    let commands = words::commands();
     for (typed, named) in [
-        ("partition", commands.partition),
-        ("RECONNECT ALL", commands.reconnect),
-        ("seed", commands.other_timing),
-        ("prevote", commands.options),
+        ("partition", command_name!("command-partition")),
+        ("RECONNECT ALL", command_name!("command-reconnect")),
+        ("seed", command_name!("command-other-timing")),
+        ("prevote", command_name!("command-options")),
     ] {
         assert_eq!(first(typed).as_deref(), Some(named.name), "{typed}");
     }
@@ -42,7 +44,7 @@ fn things_are_found_by_what_people_call_them() {
         assert!(rules.iter().any(plays), "{typed}");
         assert_ne!(rules[0].kind, Kind::Do, "{typed}");
     }
-    let cuts = |offer: &Offer| offer.name == commands.partition.name;
+    let cuts = |offer: &Offer| offer.name == t!("command-partition");
     assert!(found(&all, "split brain").iter().any(cuts));
     assert_eq!(first("stuck").as_deref(), Some("Why does nothing happen?"));
     for typed in [
@@ -65,13 +67,13 @@ fn things_are_found_by_what_people_call_them() {
 
 #[test]
 fn the_field_speaks_english_in_every_language() {
-    words::choose(words::Language::German);
+    i18n::set_language(i18n::Language::German);
     let all = everything("servers 3\n");
     for typed in ["stale read", "veraltete Antwort", "one candidate per term"] {
         let is_rule = |offer: &Offer| offer.kind == Kind::BreakIt;
         assert!(found(&all, typed).iter().any(is_rule), "{typed}");
     }
-    words::choose(words::Language::English);
+    i18n::set_language(i18n::Language::English);
 }
 
 #[test]

@@ -7,7 +7,7 @@ use raftworks_sim::{Action, ClientSettings, ReadMode, Run, Span, Spread};
 use super::consequence::{pace, round_trip_us};
 use super::setup::SetupChange;
 use super::{Choice, Control, ControlId, Effect, Group, Input, Topic, group};
-use crate::words;
+use crate::t;
 
 const MILLION: u32 = 1_000_000;
 
@@ -80,10 +80,10 @@ impl Client {
     /// When it asks.
     fn rhythm(&self, round_trip_us: u64) -> Vec<Control> {
         const OUTSTANDING: u32 = 8;
-        let (now, names) = (&self.now, words::controls());
+        let now = &self.now;
         let loops = [
-            (false, "closed", names.closed_loop),
-            (true, "open", names.open_loop),
+            (false, "closed", t!("controls-closed-loop")),
+            (true, "open", t!("controls-open-loop")),
         ];
         let set_loop = |client: &mut ClientSettings, open: bool| {
             client.open = open.then_some(OUTSTANDING);
@@ -113,17 +113,17 @@ impl Client {
 
     /// What it asks for. What is no read and no compare-and-set is a write.
     fn requests(&self) -> [Control; 5] {
-        let (now, names) = (&self.now, words::controls());
+        let now = &self.now;
         let modes = [
-            (ReadMode::Index, "index", names.read_index),
-            (ReadMode::Lease, "lease", names.read_lease),
-            (ReadMode::Stale, "stale", names.read_stale),
-            (ReadMode::Log, "log", names.read_log),
+            (ReadMode::Index, "index", t!("controls-read-index")),
+            (ReadMode::Lease, "lease", t!("controls-read-lease")),
+            (ReadMode::Stale, "stale", t!("controls-read-stale")),
+            (ReadMode::Log, "log", t!("controls-read-log")),
         ];
         let spreads = [
-            (Spread::Uniform, "uniform", names.spread_uniform),
-            (Spread::Zipf, "zipf", names.spread_zipf),
-            (Spread::Hot, "hot", names.spread_hot),
+            (Spread::Uniform, "uniform", t!("controls-spread-uniform")),
+            (Spread::Zipf, "zipf", t!("controls-spread-zipf")),
+            (Spread::Hot, "hot", t!("controls-spread-hot")),
         ];
         let keys = |keys| self.with("keys", |client| client.keys = keys);
         let reads = (now.reads_ppm, MILLION - now.cas_ppm);

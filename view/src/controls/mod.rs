@@ -23,7 +23,7 @@ use raftworks_sim::scenario::{ParseError, parse_action};
 use raftworks_sim::{Action, Run, ServerId, World};
 
 pub use consequence::Consequence;
-pub use id::{ControlId, ControlTexts};
+pub use id::ControlId;
 pub use link::{LatencyModel, SCOPES, Scope};
 pub use options::{OptionGroup, OptionView, options};
 pub use server::{DISK_CONDITIONS, DiskCondition};

@@ -6,6 +6,7 @@ use raftworks_sim::{
 };
 
 use super::{Choice, Consequence, Control, Input};
+use crate::t;
 use crate::words;
 
 /// An option, and what it is good for.
@@ -236,15 +237,17 @@ fn backoffs(settings: &ClusterSettings) -> Vec<Choice> {
         _ => (timeout.min_us * 3 / 20, timeout.max_us * 3 / 20),
     };
     let (min_us, max_us) = (min_us.max(1), max_us.max(1));
-    let names = words::controls();
     let all = [
-        (Backoff::Redraw, names.backoff_redraw),
-        (Backoff::Exponential, names.backoff_exponential),
+        (Backoff::Redraw, t!("controls-backoff-redraw")),
+        (Backoff::Exponential, t!("controls-backoff-exponential")),
         (
             Backoff::CandidateRange { min_us, max_us },
-            names.backoff_range,
+            t!("controls-backoff-range"),
         ),
-        (Backoff::Both { min_us, max_us }, names.backoff_both),
+        (
+            Backoff::Both { min_us, max_us },
+            t!("controls-backoff-both"),
+        ),
     ];
     let choice = |(backoff, name): (Backoff, &str)| Choice {
         value: parts(Setting::Backoff(backoff)).1,

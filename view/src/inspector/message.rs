@@ -3,57 +3,81 @@
 use raftworks_sim::{Body, Command, Flight, Invocation, Packet};
 
 use super::{Field, InspectorView, field};
+use crate::i18n;
+use crate::t;
 use crate::words;
 
 pub(super) fn message(flight: &Flight, now_us: u64) -> InspectorView {
-    let (id, words) = (flight.id, words::inspector());
+    let id = flight.id;
     let mut fields = vec![
-        field(words.from, &words::address(id.from)),
-        field(words.to, &words::address(id.to)),
+        field(t!("inspector-from"), &words::address(id.from)),
+        field(t!("inspector-to"), &words::address(id.to)),
     ];
     match &flight.packet {
         Packet::Raft(message) => {
-            fields.push(field(words.term, &message.term));
+            fields.push(field(t!("inspector-term"), &message.term));
             body_fields(&message.body, &mut fields);
         }
         Packet::Request(request) => {
             fields.push(match &request.invocation {
-                Invocation::Command(command) => field(words.command, &words::command(command)),
-                Invocation::Read { key, mode, .. } => {
-                    field(words.read, &format!("{key}, {}", words::read_mode(*mode)))
+                Invocation::Command(command) => {
+                    field(t!("inspector-command"), &words::command(command))
                 }
+                Invocation::Read { key, mode, .. } => field(
+                    t!("inspector-read"),
+                    &format!("{key}, {}", words::read_mode(*mode)),
+                ),
             });
-            fields.push(field(words.sequence, &request.invocation.sequence()));
+            fields.push(field(
+                t!("inspector-sequence"),
+                &request.invocation.sequence(),
+            ));
         }
         Packet::Response(response) => {
-            fields.push(field(words.sequence, &response.sequence));
-            fields.push(field(words.answer, &words::answer_name(&response.answer)));
+            fields.push(field(t!("inspector-sequence"), &response.sequence));
+            fields.push(field(
+                t!("inspector-answer"),
+                &words::answer_name(&response.answer),
+            ));
         }
         Packet::Key { .. } => {}
     }
     let travel = flight.arrives_at.0.saturating_sub(flight.sent_at.0);
     let gone = now_us.min(flight.held_at.map_or(now_us, |at| at.0));
     let gone = gone.saturating_sub(flight.sent_at.0).min(travel);
-    fields.push(field(words.sent_at, &words::time(flight.sent_at.0)));
+    fields.push(field(
+        t!("inspector-sent-at"),
+        &i18n::time(flight.sent_at.0),
+    ));
     let part = gone * 10 / travel.max(1) * 10;
     fields.push(field(
-        words.travels,
-        &words.percent_done.with([&words::span(travel), &part]),
+        t!("inspector-travels"),
+        &t!(
+            "inspector-percent-done",
+            duration = i18n::span(travel),
+            percent = part
+        ),
     ));
-    fields.push(field(words.fate, &words::fate_name(flight.fate)));
+    fields.push(field(t!("inspector-fate"), &words::fate_name(flight.fate)));
     if let Some(original) = flight.copy_of {
-        fields.push(field(words.copy_of, &words.number.with([&original])));
+        fields.push(field(
+            t!("inspector-copy-of"),
+            &t!("inspector-number", number = original),
+        ));
     }
     let held = flight.held_at.is_some();
     let name = words::message_name(id.kind);
     InspectorView::Message {
-        title: format!("{name} {}{}", id.number, if held { words.held } else { "" }),
+        title: format!(
+            "{name} {}{}",
+            id.number,
+            if held { t!("inspector-held") } else { "" }
+        ),
         fields,
     }
 }
 
 fn body_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
-    let words = words::inspector();
     match body {
         Body::RequestVote {
             last,
@@ -63,10 +87,10 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
             fields.push(field("lastLogIndex", &last.index));
             fields.push(field("lastLogTerm", &last.term));
             if *priority > 0 {
-                fields.push(field(words.priority, &priority));
+                fields.push(field(t!("inspector-priority"), &priority));
             }
             if *transfer {
-                fields.push(field(words.transfer, &words.yes));
+                fields.push(field(t!("inspector-transfer"), &t!("inspector-yes")));
             }
         }
         Body::RequestVoteReply { granted } => {
@@ -87,23 +111,23 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
                 .collect();
             let more = if entries.len() > 4 { ", …" } else { "" };
             let what = match entries.len() {
-                0 => words.no_entries.to_owned(),
+                0 => t!("inspector-no-entries").to_owned(),
                 n => format!("{n}: {}{more}", list.join(", ")),
             };
-            fields.push(field(words.entries, &what));
+            fields.push(field(t!("inspector-entries"), &what));
             fields.push(field("leaderCommit", &commit));
-            fields.push(field(words.round, &round.0));
+            fields.push(field(t!("inspector-round"), &round.0));
         }
         Body::AppendEntriesAccepted {
             match_index,
             round,
             lacks_commands,
         } => {
-            fields.push(field(words.success, &words.yes));
+            fields.push(field(t!("inspector-success"), &t!("inspector-yes")));
             fields.push(field("matchIndex", &match_index));
-            fields.push(field(words.round, &round.0));
+            fields.push(field(t!("inspector-round"), &round.0));
             if *lacks_commands {
-                fields.push(field(words.lacks_commands, &words.yes));
+                fields.push(field(t!("inspector-lacks-commands"), &t!("inspector-yes")));
             }
         }
         Body::AppendEntriesRejected {
@@ -111,11 +135,11 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
             hint,
             round,
         } => {
-            fields.push(field(words.round, &round.0));
-            fields.push(field(words.success, &words.no));
-            fields.push(field(words.probed, &probed));
-            let position = words.of_term.with([&hint.index, &hint.term]);
-            fields.push(field(words.hint, &position));
+            fields.push(field(t!("inspector-round"), &round.0));
+            fields.push(field(t!("inspector-success"), &t!("inspector-no")));
+            fields.push(field(t!("inspector-probed"), &probed));
+            let position = t!("inspector-of-term", index = hint.index, term = hint.term);
+            fields.push(field(t!("inspector-hint"), &position));
         }
         other => duty_fields(other, fields),
     }
@@ -123,7 +147,6 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
 
 /// The fields of the messages that the dissertation adds.
 fn duty_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
-    let words = words::inspector();
     match body {
         Body::RequestPreVote { term, last, .. } => {
             fields.push(field("nextTerm", &term));
@@ -143,21 +166,33 @@ fn duty_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
         } => {
             fields.push(field("lastIncludedIndex", &snapshot.last.index));
             fields.push(field("lastIncludedTerm", &snapshot.last.term));
-            fields.push(field(words.offset, &offset));
-            let part = words.bytes_of.with([&data.len(), &snapshot.size_bytes]);
-            fields.push(field(words.data, &part));
-            fields.push(field(words.done, &words::yes_or_no(*done)));
+            fields.push(field(t!("inspector-offset"), &offset));
+            let part = t!(
+                "inspector-bytes-of",
+                received = data.len(),
+                size = snapshot.size_bytes
+            );
+            fields.push(field(t!("inspector-data"), &part));
+            fields.push(field(t!("inspector-done"), &words::yes_or_no(*done)));
         }
         Body::InstallSnapshotReply {
             received,
             installed,
             ..
         } => {
-            fields.push(field(words.received, &words.bytes.with([received])));
-            fields.push(field(words.installed, &words::yes_or_no(*installed)));
+            fields.push(field(
+                t!("inspector-received"),
+                &t!("inspector-bytes", count = received),
+            ));
+            fields.push(field(
+                t!("inspector-installed"),
+                &words::yes_or_no(*installed),
+            ));
         }
         Body::ReadIndexReply { index, .. } => {
-            let index = index.map_or(words.refused.to_owned(), |index| index.to_string());
+            let index = index.map_or(t!("inspector-refused").to_owned(), |index| {
+                index.to_string()
+            });
             fields.push(field("readIndex", &index));
         }
         _ => {}

@@ -7,6 +7,7 @@ use crate::Selection;
 use crate::command::{Command, Kind, Offer};
 use crate::page::{Change, Room, toggle};
 use crate::settings::governing;
+use crate::t;
 use crate::words::{self, Named};
 
 /// A question about the reader's cluster, with what they take to be so.
@@ -70,7 +71,7 @@ impl Asked {
 
 /// The questions of the laboratories, for this cluster.
 pub fn questions(world: &World) -> Vec<Offer> {
-    let (words, commands) = (words::labs(), words::commands());
+    let words = words::labs();
     let offer = |name: &str, also, change| Offer {
         name: name.to_owned(),
         also,
@@ -82,7 +83,7 @@ pub fn questions(world: &World) -> Vec<Offer> {
     let named = |named: &Named, asked| offer(named.name, named.also, Change::Lab(asked));
     let mut all = vec![offer(
         words.title,
-        commands.labs.also,
+        t!("command-labs.also"),
         Change::Room(Room::Labs),
     )];
     all.push(named(&words.who_leads, Asked::Leader));
@@ -93,15 +94,15 @@ pub fn questions(world: &World) -> Vec<Offer> {
         all.push(named(&words.who_decides, Asked::Members { wanted, way }));
         all.push(named(&words.is_less_enough, Asked::Sizes(less)));
     }
-    let (question, also) = (words::measuring().question, commands.lab_speed.also);
+    let (question, also) = (words::measuring().question, t!("command-lab-speed.also"));
     all.push(offer(question, also, Change::Room(Room::Speed)));
-    let also = commands.lab_elections.also;
+    let also = t!("command-lab-elections.also");
     all.push(offer(words.elections, also, Change::Room(Room::Elections)));
-    let (question, also) = (words::timeouts().question, commands.lab_timeouts.also);
+    let (question, also) = (words::timeouts().question, t!("command-lab-timeouts.also"));
     all.push(offer(question, also, Change::Room(Room::Timeouts)));
-    let (question, also) = (words::worlds().question, commands.lab_worlds.also);
+    let (question, also) = (words::worlds().question, t!("command-lab-worlds.also"));
     all.push(offer(question, also, Change::Room(Room::Worlds)));
-    let (question, also) = (words::threats().question, commands.lab_threats.also);
+    let (question, also) = (words::threats().question, t!("command-lab-threats.also"));
     all.push(offer(question, also, Change::Room(Room::Threats)));
     all
 }

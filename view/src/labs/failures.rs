@@ -9,7 +9,7 @@ use super::{Asked, Button, Facts, Known, LabView, Turned, risk};
 use crate::command::Command;
 use crate::page::Change;
 use crate::picture::Imagined;
-use crate::words::{self, situations};
+use crate::words;
 
 /// What makes it so.
 fn actions(world: &World, turned: &Turned) -> Vec<Action> {
@@ -93,7 +93,7 @@ pub(super) fn view(
         view.picture.labels.extend(needed);
         view.picture.together = vec![outlook.needed];
         if let Some(winners) = winners(tried, &heard) {
-            view.more = situations::of(&winners, &words::situations().only_can_win);
+            view.more = crate::about_servers!(&winners, "status-only-can-win");
         }
         return view;
     }

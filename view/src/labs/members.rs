@@ -10,6 +10,7 @@ use super::{Asked, Button, Facts, Known, LabView, StepView};
 use crate::command::Command;
 use crate::page::{Change, Panel};
 use crate::picture::Imagined;
+use crate::t;
 use crate::words::situations::{capital, number};
 use crate::words::{self, servers};
 
@@ -151,7 +152,7 @@ fn does(step: &Step) -> String {
         Some(MemberChange::Replace { members, .. }) if !step.is_joint => {
             words.teach.with([&servers(&members.learners)])
         }
-        Some(MemberChange::Leave) => words::situations().end_joint.to_owned(),
+        Some(MemberChange::Leave) => t!("status-end-joint").to_owned(),
         Some(_) => words.all_change.to_owned(),
     }
 }

@@ -9,7 +9,8 @@ use super::{
     Link, LinkError, Pairs, Source, Wanted, decode, number, pairs, shorten, source, value,
 };
 use crate::embedding::{CONTROLS, Clip, Controls, Embedding, VIEWS, View, find, seek_caption};
-use crate::{pace, words, worlds};
+use crate::i18n;
+use crate::{pace, worlds};
 
 /// The settings in the URL of an embed.
 #[derive(Clone, PartialEq, Debug)]
@@ -75,7 +76,7 @@ pub fn decode_embed(query: &str, fragment: &str) -> Result<Embed, LinkError> {
         _ => start.0,
     };
     if let Some(end) = end.filter(|end| end.0 <= initial_us) {
-        let found = value(&pairs, "end").map_or_else(|| words::time(end.0), str::to_owned);
+        let found = value(&pairs, "end").map_or_else(|| i18n::time(end.0), str::to_owned);
         return Err(bad("end", &found, Wanted::TimeAfter(initial_us)));
     }
     let speed = match value(&pairs, "speed") {

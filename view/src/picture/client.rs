@@ -5,9 +5,10 @@ use raftworks_sim::{Answer, Change, Client, Invocation, World};
 use super::layout::Layout;
 use super::svg::{Anchor, Drawing, Point};
 use super::{Look, Moves, Part};
+use crate::Selection;
 use crate::pointed::Pointed;
 use crate::shorten;
-use crate::{Selection, words};
+use crate::t;
 
 /// The longest key or value that is shown.
 const MOST_LETTERS: usize = 12;
@@ -26,13 +27,12 @@ pub(super) fn clients(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Pa
 fn one(world: &World, client: &Client, layout: &Layout, look: &Look<'_>) -> Part {
     let (id, k) = (client.id().0, layout.scale);
     let (at, half) = (layout.client(id), layout.client_size());
-    let words = words::picture();
     let is_reader = id == 0;
     let only_one = world.clients().len() <= 2;
     let title = match (is_reader, only_one) {
-        (true, _) => words.you.to_owned(),
-        (false, true) => words.a_client.to_owned(),
-        (false, false) => words.client.with([&id]),
+        (true, _) => t!("picture-you").to_owned(),
+        (false, true) => t!("picture-a-client").to_owned(),
+        (false, false) => t!("picture-client", client = id),
     };
     let says = said(client);
     let mut drawing = Drawing::default();
@@ -92,23 +92,30 @@ fn one(world: &World, client: &Client, layout: &Layout, look: &Look<'_>) -> Part
 
 /// What a client asks for, or was told last.
 fn said(client: &Client) -> String {
-    let words = words::picture();
     let short = |text: &str| shorten(text, MOST_LETTERS);
     match (client.current(), client.last_completed()) {
         (Some(operation), _) => match &operation.invocation {
             Invocation::Command(command) => match command.change() {
                 Change::Set { value } | Change::CompareAndSet { value, .. } => {
-                    words.writes.with([&short(command.key()), &short(value)])
+                    t!(
+                        "picture-writes",
+                        key = short(command.key()),
+                        value = short(value)
+                    )
                 }
-                Change::Get => words.reads.with([&short(command.key())]),
+                Change::Get => t!("picture-reads", key = short(command.key())),
             },
-            Invocation::Read { key, .. } => words.reads.with([&short(key)]),
+            Invocation::Read { key, .. } => t!("picture-reads", key = short(key)),
         },
         (None, Some((invocation, Answer::Value { value, .. }))) => match value {
-            Some(value) => words.heard.with([&short(invocation.key()), &short(value)]),
-            None => words.heard_nothing.with([&short(invocation.key())]),
+            Some(value) => t!(
+                "picture-heard",
+                key = short(invocation.key()),
+                value = short(value)
+            ),
+            None => t!("picture-heard-nothing", key = short(invocation.key())),
         },
-        (None, Some((invocation, _))) => words.done.with([&short(invocation.key())]),
+        (None, Some((invocation, _))) => t!("picture-done", key = short(invocation.key())),
         (None, None) => String::new(),
     }
 }

@@ -15,7 +15,8 @@ use super::svg::{Anchor, Drawing, halves};
 use super::{Look, Moves, Part, Point, Room, Topic, class_of, message_opacity, patience_left};
 use crate::narration::{reading_ms, split, until_next_sentence};
 use crate::pace::{DEFAULT_SPEED, reading_speed};
-use crate::{escape, told, words};
+use crate::t;
+use crate::{escape, told};
 use scene::Scene;
 pub use scene::Subject;
 use seen::{Place, Seen, Sheet};
@@ -344,7 +345,7 @@ impl Film {
     /// What is to be seen, for those who cannot see it.
     pub fn alt(&self) -> String {
         if self.said.is_empty() {
-            words::stage().cluster.to_owned()
+            t!("cluster-cluster").to_owned()
         } else {
             self.said.join(" ")
         }

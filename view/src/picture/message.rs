@@ -11,6 +11,7 @@ use super::moving::way;
 use super::svg::{Anchor, Drawing};
 use super::{Layout, Look, Moves, Part, Point, Topic};
 use crate::pointed::Pointed;
+use crate::t;
 use crate::{Selection, term_class, words};
 
 /// A message as it is drawn. Where it is changes with each frame.
@@ -91,7 +92,7 @@ impl MessageView {
                 x,
                 y: -size - 9.0 * k,
             };
-            let words = words::picture().on_its_way;
+            let words = t!("picture-in-flight");
             drawing.text("note", beside, (14.0 * k).max(13.0), anchor, words);
         }
         Part {
@@ -126,13 +127,13 @@ impl MessageView {
     fn name(&self) -> String {
         let mut name = words::message(self.id);
         if self.held {
-            name.push_str(words::stage().held);
+            name.push_str(t!("cluster-held"));
         }
         if self.forged {
-            name.push_str(words::stage().forged);
+            name.push_str(t!("cluster-forged"));
         }
         if self.doomed {
-            name.push_str(words::stage().will_not_arrive);
+            name.push_str(t!("cluster-will-not-arrive"));
         }
         name
     }

@@ -10,7 +10,7 @@ use super::imagined::together;
 use super::links::{LinkView, arrows, cut, links};
 use super::message::{MessageView, messages};
 use super::{Layout, Look, Part, client, server};
-use crate::words::{self, Language};
+use crate::i18n::{self, Language};
 
 /// Remembers what it drew last.
 #[derive(Default)]
@@ -36,7 +36,7 @@ impl Painter {
     /// The picture of a cluster at a moment, from the back to the front. Parts that stay from
     /// one moment to another keep their order.
     pub fn paint(&mut self, world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Rc<Part>> {
-        let drawn_for = Some((layout.clone(), words::language()));
+        let drawn_for = Some((layout.clone(), i18n::language()));
         if self.drawn_for != drawn_for {
             *self = Painter {
                 drawn_for,

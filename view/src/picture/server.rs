@@ -9,6 +9,7 @@ use super::{Look, Moves, Topic};
 use crate::diagram::lane_of;
 use crate::pointed::Pointed;
 use crate::settings::{Part, governing, part, regressed};
+use crate::t;
 use crate::term_class;
 use crate::words;
 
@@ -145,7 +146,7 @@ impl Shown<'_> {
 
     /// What it is, in a word or two.
     fn role(&self) -> String {
-        let (host, core, words) = (self.host, self.host.server(), words::picture());
+        let (host, core) = (self.host, self.host.server());
         if let Some(labels) = self.is_wrong() {
             return labels.to_owned();
         }
@@ -155,27 +156,29 @@ impl Shown<'_> {
             return labels.map_or(String::new(), |(_, labels)| labels.clone());
         }
         if !self.is_up() {
-            return words.crashed.to_owned();
+            return t!("picture-crashed").to_owned();
         }
         if host.is_paused() {
-            return words.paused.to_owned();
+            return t!("picture-paused").to_owned();
         }
         if regressed(self.world, host.id()) {
-            return words.forgot.to_owned();
+            return t!("picture-forgot").to_owned();
         }
         let part = governing(self.world).map_or(Part::Voter, |it| part(it, host.id()));
         match (core.role(), core.voted_for(), part) {
-            (Role::Leader, ..) if core.transfer_target().is_some() => words.hands_over.to_owned(),
-            (Role::Leader, ..) => words.leader.to_owned(),
-            (Role::Candidate, ..) => words.candidate.to_owned(),
-            (Role::PreCandidate, ..) => words.asks_around.to_owned(),
-            (_, _, Part::Learner) => words.learner.to_owned(),
-            (_, _, Part::Outside) => words.outside.to_owned(),
-            (_, _, Part::Witness) => words.witness.to_owned(),
-            (_, Some(candidate), _) if core.leader().is_none() && candidate != host.id() => {
-                words.votes_for.with([&candidate])
+            (Role::Leader, ..) if core.transfer_target().is_some() => {
+                t!("picture-transferring").to_owned()
             }
-            _ => words.follower.to_owned(),
+            (Role::Leader, ..) => t!("picture-leader").to_owned(),
+            (Role::Candidate, ..) => t!("picture-candidate").to_owned(),
+            (Role::PreCandidate, ..) => t!("picture-pre-candidate").to_owned(),
+            (_, _, Part::Learner) => t!("picture-learner").to_owned(),
+            (_, _, Part::Outside) => t!("picture-outside").to_owned(),
+            (_, _, Part::Witness) => t!("picture-witness").to_owned(),
+            (_, Some(candidate), _) if core.leader().is_none() && candidate != host.id() => {
+                t!("picture-votes-for", candidate)
+            }
+            _ => t!("picture-follower").to_owned(),
         }
     }
 
@@ -225,7 +228,7 @@ impl Shown<'_> {
             let small = (12.0 * k).max(11.0);
             let name = (21.0 * k).max(16.0);
             let lift = if self.layout.narrow { 2.0 } else { 3.0 };
-            let term = words::picture().term.with([&self.host.server().term()]);
+            let term = t!("picture-term", term = self.host.server().term());
             drawing.text(
                 "name",
                 at.plus(0.0, lift * k),
@@ -415,12 +418,12 @@ impl Shown<'_> {
         let key = latest.max().map(|(_, key)| key);
         let store = self.host.store();
         let key = key.or_else(|| store.values().next().map(|(key, _)| key));
-        let (Some(key), words) = (key, words::picture()) else {
+        let Some(key) = key else {
             return String::new();
         };
         match store.get(key) {
-            Some(value) => words.value_is.with([&key, &crate::shorten(value, 12)]),
-            None => words.no_value.with([&key]),
+            Some(value) => t!("picture-value-is", key, value = crate::shorten(value, 12)),
+            None => t!("picture-no-value", key),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Reads a line of conditions, and helps to write one.
 
 use super::{Condition, KEYS, Key, Query, Value, classes, decisions, reasons};
-use crate::words::small;
+use crate::i18n::fold_case;
 
 /// The most conditions of a line.
 const MOST_CONDITIONS: usize = 24;
@@ -106,7 +106,7 @@ fn condition(token: &Token) -> Result<Condition, QueryError> {
             return Ok(Condition {
                 key: None,
                 not,
-                values: vec![Value::Text(small(text))],
+                values: vec![Value::Text(fold_case(text))],
             });
         }
     };

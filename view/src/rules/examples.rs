@@ -11,7 +11,7 @@ pub fn example(rule: Rule) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::words;
+    use crate::i18n;
     use raftworks_sim::Scenario;
 
     #[test]
@@ -22,7 +22,7 @@ mod tests {
             let off = &scenario.cluster.options.rules.off();
             assert_eq!(*off, [rule], "{}", rule.name());
             assert!(scenario.title.len() <= 56, "{}", scenario.title);
-            for language in words::LANGUAGES.into_iter().skip(1) {
+            for language in i18n::LANGUAGES.into_iter().skip(1) {
                 for text in scenario.texts() {
                     let translation = scenario.translation(language.code(), text);
                     let other = translation.is_some_and(|other| other != text);

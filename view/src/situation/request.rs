@@ -6,7 +6,9 @@ use raftworks_sim::{Action, Client, ClientId, Invocation, Operation, Selector, S
 
 use super::Situation;
 use super::cluster::Cluster;
-use crate::words::{self, situations};
+use crate::i18n;
+use crate::t;
+use crate::words;
 
 /// The most letters of a request that stand in a headline.
 const MOST_LETTERS: usize = 24;
@@ -18,29 +20,28 @@ pub(super) fn unanswered(cluster: &Cluster<'_>) -> Option<Situation> {
         let request = client.current()?;
         hangs(cluster, client, request).then_some((client, request))
     })?;
-    let words = situations();
     let place = whereabouts(cluster.world, client)?;
     let (server, why) = match place {
         Whereabouts::InLog { server, index } => {
             let commits = cluster.center.id() == server;
             let why = if commits {
-                words.in_log.with([&server, &index])
+                t!("status-in-log", server, index)
             } else {
-                words.in_vain.with([&server])
+                t!("status-asked-stale-leader", server)
             };
             (server, why)
         }
-        Whereabouts::Read { server, .. } => (server, words.read_held.with([&server])),
-        Whereabouts::Travelling => (request.asked, words.on_its_way.to_owned()),
+        Whereabouts::Read { server, .. } => (server, t!("status-read-held", server)),
+        Whereabouts::Travelling => (request.asked, t!("status-in-flight").to_owned()),
         Whereabouts::Nowhere if is_out(cluster, request.asked) => {
-            (request.asked, words.asked.with([&request.asked]))
+            (request.asked, t!("status-asked", server = request.asked))
         }
-        Whereabouts::Nowhere => (request.asked, words.lost.to_owned()),
+        Whereabouts::Nowhere => (request.asked, t!("status-lost").to_owned()),
     };
-    let again = request_again(client).map(|at| words.again_at.with([&words::time(at)]));
+    let again = request_again(client).map(|at| t!("status-again-at", time = i18n::time(at)));
     let headline = match client.id() {
-        ClientId::READER => words.you_wait.with([&what(&request.invocation)]),
-        ClientId(id) => words.client_waits.with([&id]),
+        ClientId::READER => t!("status-you-wait", request = what(&request.invocation)),
+        ClientId(id) => t!("status-client-waits", client = id),
     };
     let said = Situation::new(headline, &[why, again.unwrap_or_default()], vec![server]);
     let to_leader = Action::SendAgain {
@@ -51,21 +52,27 @@ pub(super) fn unanswered(cluster: &Cluster<'_>) -> Option<Situation> {
 
 /// Who waits for what while nothing can be committed.
 pub(super) fn waits(cluster: &Cluster<'_>) -> String {
-    let words = situations();
     let mut clients = cluster.world.clients().iter();
     let waiting = clients.find_map(|client| Some((client, client.current()?)));
     let Some((client, request)) = waiting.filter(|(client, _)| client.settings().retry) else {
-        return words.writes_wait.to_owned();
+        return t!("status-writes-wait").to_owned();
     };
-    let since = words::time(request.asked_at.unwrap_or_default().0);
-    let every = words::span(client.settings().timeout_us);
+    let since = i18n::time(request.asked_at.unwrap_or_default().0);
+    let every = i18n::span(client.settings().timeout_us);
     match client.id() {
-        ClientId::READER => words
-            .you_waited
-            .with([&what(&request.invocation), &since, &every]),
-        ClientId(id) => words
-            .client_waited
-            .with([&id, &what(&request.invocation), &since, &every]),
+        ClientId::READER => t!(
+            "status-you-waited",
+            request = what(&request.invocation),
+            since,
+            interval = every
+        ),
+        ClientId(id) => t!(
+            "status-client-waited",
+            client = id,
+            request = what(&request.invocation),
+            since,
+            interval = every
+        ),
     }
 }
 
@@ -103,10 +110,9 @@ fn request_again(client: &Client) -> Option<u64> {
 
 /// A request, as it follows after “your”.
 pub fn what(invocation: &Invocation) -> String {
-    let words = situations();
     match invocation {
-        Invocation::Command(command) => words.write.with([&short(&words::command(command))]),
-        Invocation::Read { key, .. } => words.read.with([&short(key)]),
+        Invocation::Command(command) => t!("status-write", write = short(&words::command(command))),
+        Invocation::Read { key, .. } => t!("status-read", key = short(key)),
     }
 }
 

@@ -3,6 +3,8 @@
 use raftworks_sim::{Host, Progress, Role, Run, ServerId, Time, Turn, What, World};
 
 use super::{CellView, RowView};
+use crate::i18n;
+use crate::t;
 use crate::words;
 
 /// A row of values that nothing is compared with.
@@ -20,14 +22,14 @@ fn row(name: &str, cells: impl Iterator<Item = Option<String>>) -> RowView {
 /// How the leader sends to a follower, in a word or a few.
 fn state(progress: &Progress) -> String {
     match words::mode(progress).trim_start_matches([',', ' ']) {
-        "" => words::panels().replicates.to_owned(),
+        "" => t!("panel-replicates").to_owned(),
         other => other.to_owned(),
     }
 }
 
 /// How far the leader has come with each follower; nothing while nobody leads.
 pub(super) fn followers(world: &World) -> Vec<RowView> {
-    let (words, hosts) = (words::panels(), world.hosts());
+    let hosts = world.hosts();
     let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
         return Vec::new();
     };
@@ -41,14 +43,14 @@ pub(super) fn followers(world: &World) -> Vec<RowView> {
         row("matchIndex", of(&|it| it.match_index().to_string())),
         row("nextIndex", of(&|it| it.next_index().to_string())),
         row(
-            words.behind,
+            t!("panel-behind"),
             of(&|it| last.saturating_sub(it.match_index().0).to_string()),
         ),
         row(
-            words.on_the_way,
+            t!("panel-on-the-way"),
             of(&|it| it.messages_in_flight().to_string()),
         ),
-        row(words.sending, of(&state)),
+        row(t!("panel-sending"), of(&state)),
     ]
 }
 
@@ -107,7 +109,7 @@ fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
 /// Who takes the leader for failed, how often that was wrong, and how long it took where it was
 /// right; nothing before anybody did.
 pub(super) fn detection(run: &Run) -> Vec<RowView> {
-    let (words, (all, still)) = (words::panels(), suspicions(run));
+    let (all, still) = suspicions(run);
     if all.is_empty() {
         return Vec::new();
     }
@@ -116,21 +118,21 @@ pub(super) fn detection(run: &Run) -> Vec<RowView> {
     let now = ids().zip(&still).map(|(id, still)| {
         let last = own(id).next_back().filter(|_| *still)?;
         let leader = format!("S{}", last.leader);
-        Some(words.suspect.with([&leader, &words::time(last.since.0)]))
+        Some(t!("panel-suspect", leader, time = i18n::time(last.since.0)))
     });
     let wrong = ids().map(|id| {
         let count = own(id).count();
         let wrong = own(id).filter(|it| it.gone_us.is_none()).count();
-        (count > 0).then(|| words.of_them.with([&wrong, &count]))
+        (count > 0).then(|| t!("panel-of-them", wrong, count))
     });
     let took = ids().map(|id| {
         let last = own(id).filter_map(|it| it.gone_us).next_back();
-        last.map(words::span)
+        last.map(i18n::span)
     });
     vec![
-        row(words.suspects, now),
-        row(words.false_alarms, wrong),
-        row(words.noticed_after, took),
+        row(t!("panel-suspects"), now),
+        row(t!("panel-false-alarms"), wrong),
+        row(t!("panel-noticed-after"), took),
     ]
 }
 
@@ -151,7 +153,7 @@ mod tests {
         let rows = followers(run.world());
         let leader = run.world().leader().unwrap().0 as usize - 1;
         assert_eq!(value(&rows, "matchIndex", leader), None);
-        let behind = |place| value(&rows, words::panels().behind, place).unwrap();
+        let behind = |place| value(&rows, t!("panel-behind"), place).unwrap();
         assert!(behind(2).parse::<u32>().unwrap() > 10, "{rows:?}");
         assert!(behind(1 - leader).parse::<u32>().unwrap() < 3, "{rows:?}");
         assert!(followers(run_of("servers 3\n", 0).world()).is_empty());
@@ -180,7 +182,7 @@ mod tests {
             "{all:?}"
         );
         assert_eq!(still, [false, true, false]);
-        let said = value(&detection(&run), words::panels().suspects, 1).unwrap();
+        let said = value(&detection(&run), t!("panel-suspects"), 1).unwrap();
         assert!(said.starts_with("S1, since 1."), "{said}");
     }
 }

@@ -7,6 +7,7 @@ use raftworks_sim::Term;
 use raftworks_sim::trace::{Claim, Evidence, Known, Name, ObservedRole};
 
 use super::Trace;
+use crate::i18n;
 use crate::term_class;
 use crate::words;
 
@@ -130,7 +131,7 @@ pub fn moment(trace: &Trace, place: usize, first: Option<u64>, columns: u64) -> 
         place,
         total: trace.total(),
         line,
-        time: told.and_then(|told| told.seen.time_us).map(words::time),
+        time: told.and_then(|told| told.seen.time_us).map(i18n::time),
         summary: told.map(words::told).unwrap_or_default(),
         evidence: trace.evidence(line),
         first,
@@ -200,7 +201,7 @@ mod tests {
 
     use super::super::reader::{Found, read};
     use super::*;
-    use crate::words::Language;
+    use crate::i18n::Language;
 
     fn trace(text: &str) -> Rc<Trace> {
         match read(text) {
@@ -210,9 +211,9 @@ mod tests {
     }
 
     fn in_german<R>(say: impl FnOnce() -> R) -> R {
-        words::choose(Language::German);
+        i18n::set_language(Language::German);
         let said = say();
-        words::choose(Language::English);
+        i18n::set_language(Language::English);
         said
     }
 

@@ -5,108 +5,32 @@ use std::fmt::Display;
 
 use raftworks_sim::{Action, Attack, MemberChange, ReadMode, Selector, ServerId, Skipped};
 
+use super::Sentence;
 use super::names::value_or_nothing;
 use super::refusals::why_skipped;
-use super::text::{Line, Sentence, Text};
-use super::{actions, servers};
-
-/// The texts of this file. Most begin with the servers that are meant.
-pub struct Actions {
-    /// What the sentence says.
-    pub from_outside: Line<1>,
-    /// An action in the scenario language, and why it changes nothing.
-    pub skipped: Line<2>,
-    pub crash: Text<1>,
-    pub restart: Text<1>,
-    pub pause: Text<1>,
-    pub resume: Text<1>,
-    pub time_out: Text<1>,
-    pub campaign: Text<1>,
-    pub cut: Text<2>,
-    pub restore: Text<2>,
-    pub set_link: Text<3>,
-    /// Every server, where an action means all of them.
-    pub all_servers: &'static str,
-    pub cut_all: &'static str,
-    pub restore_all: &'static str,
-    pub set_all_links: Text<1>,
-    pub partition: Text<1>,
-    pub isolate: Text<1>,
-    /// Between the sides.
-    pub and: &'static str,
-    pub heal: &'static str,
-    pub settle: Text<1>,
-    pub take_over: &'static str,
-    pub write: Text<2>,
-    /// A key, a value, a server.
-    pub write_to: Text<3>,
-    /// A key, a value, the one that it has to have.
-    pub compare_and_set: Text<3>,
-    pub send_again: &'static str,
-    pub abandon: &'static str,
-    pub read: Text<1>,
-    pub read_log: Text<1>,
-    pub read_lease: Text<1>,
-    pub read_stale: Text<1>,
-    pub transfer: Text<1>,
-    pub snapshot: Text<1>,
-    pub wipe: Text<1>,
-    pub readmit: Text<1>,
-    pub force_members: Text<2>,
-    pub switch: Text<1>,
-    /// A message in the scenario language.
-    pub dropped: Text<1>,
-    pub duplicated: Text<1>,
-    pub held: Text<1>,
-    pub released: Text<1>,
-    /// A fault in the scenario language.
-    pub fault: Text<1>,
-    pub outside_contract: Text<1>,
-    pub attacks: AttackTexts,
-    pub add_voter: Text<1>,
-    pub add_learner: Text<1>,
-    pub add_witness: Text<1>,
-    pub remove: Text<1>,
-    pub replace: Text<1>,
-    pub leave: &'static str,
-    /// How many elect, and how many commit.
-    pub quorums: Text<2>,
-}
-
-/// What an attacker does. Most begin with a sender and a receiver.
-pub struct AttackTexts {
-    pub tap: Text<2>,
-    pub tap_all: &'static str,
-    pub replay: Text<2>,
-    pub redirect: Text<2>,
-    pub alter: Text<2>,
-    pub forge: Text<2>,
-    pub forge_change: &'static str,
-    pub hold: Text<2>,
-    pub release: Text<2>,
-    /// Servers.
-    pub steal_keys: Text<1>,
-    pub renew_keys: &'static str,
-}
+use super::sentence::sentence;
+use super::servers;
+use crate::t;
 
 pub(super) fn acted(
     action: &Action,
     groups: &[Vec<ServerId>],
     skipped: Option<&Skipped>,
 ) -> Sentence {
-    let words = actions();
     if let Some(skipped) = skipped {
-        return words.skipped.with([action, &why_skipped(skipped)]);
+        return sentence!("action-skipped", action, reason = why_skipped(skipped));
     }
     let [first, second] = meant(action);
     let named = |place: usize, who: Option<&Selector>| match (who, groups.get(place)) {
-        (Some(Selector::All), Some(group)) if group.len() > 1 => words.all_servers.to_owned(),
+        (Some(Selector::All), Some(group)) if group.len() > 1 => {
+            t!("action-all-servers").to_owned()
+        }
         (_, Some(group)) => servers(group),
         _ => String::new(),
     };
     let sides: Vec<String> = groups.iter().map(|group| servers(group)).collect();
     let text = done(action, [&named(0, first), &named(1, second)], &sides);
-    words.from_outside.with([&text])
+    sentence!("action-from-outside", text)
 }
 
 /// Whom an action means, in the order of its sentence.
@@ -139,29 +63,28 @@ pub(super) fn done(
     [first, second]: [&dyn Display; 2],
     sides: &[String],
 ) -> String {
-    let words = actions();
     let all = meant(action) == [Some(&Selector::All); 2];
     match action {
-        Action::Crash(_) => words.crash.with([first]),
-        Action::Restart(_) => words.restart.with([first]),
-        Action::Pause(_) => words.pause.with([first]),
-        Action::Resume(_) => words.resume.with([first]),
-        Action::TimeOut(_) => words.time_out.with([first]),
-        Action::Campaign(_) => words.campaign.with([first]),
-        Action::Cut { .. } if all => words.cut_all.to_owned(),
-        Action::Cut { .. } => words.cut.with([first, second]),
-        Action::Restore { .. } if all => words.restore_all.to_owned(),
-        Action::Restore { .. } => words.restore.with([first, second]),
-        Action::SetLink { change, .. } if all => words.set_all_links.with([change]),
-        Action::SetLink { change, .. } => words.set_link.with([first, second, change]),
-        Action::Partition(_) if sides.len() == 1 => words.isolate.with([&sides.concat()]),
-        Action::Partition(_) => words.partition.with([&sides.join(words.and)]),
-        Action::Heal => words.heal.to_owned(),
-        Action::Settle => words.settle.with([first]),
-        Action::TakeOver => words.take_over.to_owned(),
+        Action::Crash(_) => t!("action-crash", servers = first),
+        Action::Restart(_) => t!("action-restart", servers = first),
+        Action::Pause(_) => t!("action-pause", servers = first),
+        Action::Resume(_) => t!("action-resume", servers = first),
+        Action::TimeOut(_) => t!("action-time-out", servers = first),
+        Action::Campaign(_) => t!("action-campaign", servers = first),
+        Action::Cut { .. } if all => t!("action-cut-all").to_owned(),
+        Action::Cut { .. } => t!("action-cut", from = first, to = second),
+        Action::Restore { .. } if all => t!("action-restore-all").to_owned(),
+        Action::Restore { .. } => t!("action-restore", from = first, to = second),
+        Action::SetLink { change, .. } if all => t!("action-set-all-links", change),
+        Action::SetLink { change, .. } => t!("action-set-link", from = first, to = second, change),
+        Action::Partition(_) if sides.len() == 1 => t!("action-isolate", sides = sides.concat()),
+        Action::Partition(_) => t!("action-partition", sides = sides.join(t!("action-and"))),
+        Action::Heal => t!("action-heal").to_owned(),
+        Action::Settle => t!("action-settle", servers = first),
+        Action::TakeOver => t!("action-take-over").to_owned(),
         Action::Write { key, value, to } => match to {
-            Some(Selector::Server(_)) => words.write_to.with([key, value, first]),
-            _ => words.write.with([key, value]),
+            Some(Selector::Server(_)) => t!("action-write-to", key, value, servers = first),
+            _ => t!("action-write", key, value),
         },
         Action::CompareAndSet {
             key,
@@ -170,35 +93,34 @@ pub(super) fn done(
             ..
         } => {
             let expected = value_or_nothing(expected.as_deref());
-            words.compare_and_set.with([key, value, &expected])
+            t!("action-compare-and-set", key, value, expected)
         }
-        Action::SendAgain { .. } => words.send_again.to_owned(),
-        Action::Abandon => words.abandon.to_owned(),
-        Action::Read { key, mode, .. } => {
-            let read = match mode {
-                ReadMode::Log => &words.read_log,
-                ReadMode::Index => &words.read,
-                ReadMode::Lease => &words.read_lease,
-                ReadMode::Stale => &words.read_stale,
-            };
-            read.with([key])
-        }
-        Action::Transfer { .. } => words.transfer.with([first]),
+        Action::SendAgain { .. } => t!("action-send-again").to_owned(),
+        Action::Abandon => t!("action-abandon").to_owned(),
+        Action::Read { key, mode, .. } => match mode {
+            ReadMode::Log => t!("action-read-log", key),
+            ReadMode::Index => t!("action-read", key),
+            ReadMode::Lease => t!("action-read-lease", key),
+            ReadMode::Stale => t!("action-read-stale", key),
+        },
+        Action::Transfer { .. } => t!("action-transfer", servers = first),
         Action::Change { change, .. } => member_change(change, first),
-        Action::Snapshot(_) => words.snapshot.with([first]),
-        Action::Wipe(_) => words.wipe.with([first]),
-        Action::Readmit(_) => words.readmit.with([first]),
-        Action::ForceMembers { members, .. } => words.force_members.with([members, first]),
-        Action::Switch(setting) => words.switch.with([setting]),
-        Action::Drop(id) => words.dropped.with([id]),
-        Action::Duplicate(id) => words.duplicated.with([id]),
-        Action::Hold(id) => words.held.with([id]),
-        Action::Release(id) => words.released.with([id]),
-        Action::Fault(fault) if fault.is_outside_the_contract() => {
-            words.outside_contract.with([fault])
+        Action::Snapshot(_) => t!("action-snapshot", servers = first),
+        Action::Wipe(_) => t!("action-wipe", servers = first),
+        Action::Readmit(_) => t!("action-readmit", servers = first),
+        Action::ForceMembers { members, .. } => {
+            t!("action-force-members", members, servers = first)
         }
-        Action::Fault(fault) => words.fault.with([fault]),
-        Action::Attack(Attack::Tap { .. }) if all => words.attacks.tap_all.to_owned(),
+        Action::Switch(setting) => t!("action-switch", setting),
+        Action::Drop(id) => t!("action-dropped", message = id),
+        Action::Duplicate(id) => t!("action-duplicated", message = id),
+        Action::Hold(id) => t!("action-held", message = id),
+        Action::Release(id) => t!("action-released", message = id),
+        Action::Fault(fault) if fault.is_outside_the_contract() => {
+            t!("action-outside-contract", fault)
+        }
+        Action::Fault(fault) => t!("action-fault", fault),
+        Action::Attack(Attack::Tap { .. }) if all => t!("action-attack-tap-all").to_owned(),
         Action::Attack(attack) => attack_text(attack, [first, second]),
     }
 }
@@ -219,31 +141,32 @@ fn attacked(attack: &Attack) -> [Option<&Selector>; 2] {
 }
 
 fn attack_text(attack: &Attack, [from, to]: [&dyn Display; 2]) -> String {
-    let words = &actions().attacks;
-    let text = match attack {
-        Attack::Tap { .. } => &words.tap,
-        Attack::Replay(_) => &words.replay,
-        Attack::Redirect { .. } => &words.redirect,
-        Attack::Alter { .. } => &words.alter,
-        Attack::Forge { .. } => &words.forge,
-        Attack::Hold(_) => &words.hold,
-        Attack::Release(_) => &words.release,
-        Attack::ForgeChange(_) => return words.forge_change.to_owned(),
-        Attack::StealKeys(_) => return words.steal_keys.with([from]),
-        Attack::RenewKeys => return words.renew_keys.to_owned(),
-    };
-    text.with([from, to])
+    match attack {
+        Attack::Tap { .. } => t!("action-attack-tap", from, to),
+        Attack::Replay(_) => t!("action-attack-replay", from, to),
+        Attack::Redirect { .. } => t!("action-attack-redirect", from, to),
+        Attack::Alter { .. } => t!("action-attack-alter", from, to),
+        Attack::Forge { .. } => t!("action-attack-forge", from, to),
+        Attack::Hold(_) => t!("action-attack-hold", from, to),
+        Attack::Release(_) => t!("action-attack-release", from, to),
+        Attack::ForgeChange(_) => t!("action-attack-forge-change").to_owned(),
+        Attack::StealKeys(_) => t!("action-attack-steal-keys", from),
+        Attack::RenewKeys => t!("action-attack-renew-keys").to_owned(),
+    }
 }
 
 fn member_change(change: &MemberChange, who: &dyn Display) -> String {
-    let words = actions();
     match change {
-        MemberChange::AddVoter(_) => words.add_voter.with([who]),
-        MemberChange::AddLearner(_) => words.add_learner.with([who]),
-        MemberChange::AddWitness(_) => words.add_witness.with([who]),
-        MemberChange::Remove(_) => words.remove.with([who]),
-        MemberChange::Replace { members, .. } => words.replace.with([members]),
-        MemberChange::Leave => words.leave.to_owned(),
-        MemberChange::Quorums(quorums) => words.quorums.with([&quorums.election, &quorums.commit]),
+        MemberChange::AddVoter(_) => t!("action-add-voter", servers = who),
+        MemberChange::AddLearner(_) => t!("action-add-learner", servers = who),
+        MemberChange::AddWitness(_) => t!("action-add-witness", servers = who),
+        MemberChange::Remove(_) => t!("action-remove", servers = who),
+        MemberChange::Replace { members, .. } => t!("action-replace", members),
+        MemberChange::Leave => t!("action-leave").to_owned(),
+        MemberChange::Quorums(quorums) => t!(
+            "action-quorums",
+            election = quorums.election,
+            commit = quorums.commit
+        ),
     }
 }

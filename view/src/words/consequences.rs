@@ -2,64 +2,17 @@
 
 use crate::controls::Consequence;
 
-use super::text::Text;
-use super::{consequences, names, span};
-
-/// The texts of this file.
-pub struct Consequences {
-    pub never: &'static str,
-    pub almost_never: &'static str,
-    pub round_trip: Text<2>,
-    pub round_trip_near: Text<2>,
-    pub whole: &'static str,
-    pub none_lost: &'static str,
-    pub misses: Text<3>,
-    pub damaged: Text<3>,
-    pub in_order: &'static str,
-    pub overtakes: Text<1>,
-    pub none_late: &'static str,
-    pub late: Text<2>,
-    pub late_old: Text<2>,
-    pub once: &'static str,
-    pub twice: Text<1>,
-    pub at_once: &'static str,
-    pub leaves: Text<1>,
-    pub leaves_near: Text<1>,
-    pub any_number: &'static str,
-    pub crowded: Text<1>,
-    pub flaps: Text<2>,
-    pub flaps_long: Text<2>,
-    pub writes: Text<2>,
-    pub writes_near: Text<3>,
-    pub handles_at_once: &'static str,
-    pub handles: Text<1>,
-    pub stands_still: &'static str,
-    pub lasts: Text<1>,
-    pub lasts_short: Text<1>,
-    pub fit: Text<1>,
-    pub spread: Text<2>,
-    pub spread_narrow: Text<2>,
-    pub no_lease: &'static str,
-    pub lease: Text<1>,
-    pub lease_short: Text<2>,
-    pub entries: Text<1>,
-    pub again_usual: &'static str,
-    pub again: Text<2>,
-    pub again_soon: Text<2>,
-    pub asks: Text<1>,
-    pub reach: Text<3>,
-    pub reach_few: Text<3>,
-    pub drifts: Text<2>,
-}
+use crate::i18n::span;
+use crate::t;
 
 fn chance(ppm: u32) -> String {
     match ppm {
-        0 => consequences().never.to_owned(),
-        1..100 => consequences().almost_never.to_owned(),
+        0 => t!("consequence-never").to_owned(),
+        1..100 => t!("consequence-almost-never").to_owned(),
         100..10_000 => format!(
             "{}{}{:02} %",
             ppm / 10_000,
-            names().decimal,
+            t!("format-decimal-separator"),
             ppm / 100 % 100
         ),
         _ => format!("{} %", ppm / 10_000),
@@ -86,72 +39,105 @@ pub fn consequence(consequence: &Consequence) -> String {
 }
 
 fn of_links(consequence: &Consequence) -> String {
-    let (words, warns) = (consequences(), consequence.warns());
+    let warns = consequence.warns();
     match *consequence {
         Consequence::RoundTrip { us, shortest_us } => {
-            let text = if warns {
-                &words.round_trip_near
+            if warns {
+                t!(
+                    "consequence-round-trip-near",
+                    duration = span(us),
+                    timeout = span(shortest_us)
+                )
             } else {
-                &words.round_trip
-            };
-            text.with([&span(us), &span(shortest_us)])
+                t!(
+                    "consequence-round-trip",
+                    duration = span(us),
+                    timeout = span(shortest_us)
+                )
+            }
         }
         Consequence::Missing {
             one_ppm: 0,
             damaged: true,
             ..
-        } => words.whole.to_owned(),
-        Consequence::Missing { one_ppm: 0, .. } => words.none_lost.to_owned(),
+        } => t!("consequence-whole").to_owned(),
+        Consequence::Missing { one_ppm: 0, .. } => t!("consequence-none-lost").to_owned(),
         Consequence::Missing {
             one_ppm,
             fit,
             all_ppm,
             damaged,
         } => {
-            let text = if damaged {
-                &words.damaged
+            if damaged {
+                t!(
+                    "consequence-damaged",
+                    chance = chance(one_ppm),
+                    count = fit,
+                    chance_of_all = chance(all_ppm)
+                )
             } else {
-                &words.misses
-            };
-            text.with([&chance(one_ppm), &fit, &chance(all_ppm)])
+                t!(
+                    "consequence-misses",
+                    chance = chance(one_ppm),
+                    count = fit,
+                    chance_of_all = chance(all_ppm)
+                )
+            }
         }
-        Consequence::Overtakes { us: 0 } => words.in_order.to_owned(),
-        Consequence::Overtakes { us } => words.overtakes.with([&span(us)]),
-        Consequence::Late { ppm: 0, .. } => words.none_late.to_owned(),
+        Consequence::Overtakes { us: 0 } => t!("consequence-in-order").to_owned(),
+        Consequence::Overtakes { us } => t!("consequence-overtakes", duration = span(us)),
+        Consequence::Late { ppm: 0, .. } => t!("consequence-none-late").to_owned(),
         Consequence::Late { ppm, by_us, .. } => {
-            let text = if warns { &words.late_old } else { &words.late };
-            text.with([&span(by_us), &chance(ppm)])
-        }
-        Consequence::Twice { ppm: 0 } => words.once.to_owned(),
-        Consequence::Twice { ppm } => words.twice.with([&chance(ppm)]),
-        Consequence::Leaves { us: None, .. } => words.at_once.to_owned(),
-        Consequence::Leaves { us: Some(us), .. } => {
-            let text = if warns {
-                &words.leaves_near
+            if warns {
+                t!(
+                    "consequence-late-old",
+                    duration = span(by_us),
+                    chance = chance(ppm)
+                )
             } else {
-                &words.leaves
-            };
-            text.with([&span(us)])
+                t!(
+                    "consequence-late",
+                    duration = span(by_us),
+                    chance = chance(ppm)
+                )
+            }
         }
-        Consequence::Capacity { most: 0 } => words.any_number.to_owned(),
-        Consequence::Capacity { most } => words.crowded.with([&most]),
+        Consequence::Twice { ppm: 0 } => t!("consequence-once").to_owned(),
+        Consequence::Twice { ppm } => t!("consequence-twice", chance = chance(ppm)),
+        Consequence::Leaves { us: None, .. } => t!("consequence-at-once").to_owned(),
+        Consequence::Leaves { us: Some(us), .. } => {
+            if warns {
+                t!("consequence-leaves-near", duration = span(us))
+            } else {
+                t!("consequence-leaves", duration = span(us))
+            }
+        }
+        Consequence::Capacity { most: 0 } => t!("consequence-any-number").to_owned(),
+        Consequence::Capacity { most } => t!("consequence-crowded", count = most),
         Consequence::Flaps {
             down_us,
             shortest_us,
         } => {
-            let text = if warns {
-                &words.flaps_long
+            if warns {
+                t!(
+                    "consequence-flaps-long",
+                    duration = span(down_us),
+                    timeout = span(shortest_us)
+                )
             } else {
-                &words.flaps
-            };
-            text.with([&span(down_us), &span(shortest_us)])
+                t!(
+                    "consequence-flaps",
+                    duration = span(down_us),
+                    timeout = span(shortest_us)
+                )
+            }
         }
         _ => String::new(),
     }
 }
 
 fn of_servers(consequence: &Consequence) -> String {
-    let (words, warns) = (consequences(), consequence.warns());
+    let warns = consequence.warns();
     match *consequence {
         Consequence::Writes {
             us,
@@ -160,30 +146,32 @@ fn of_servers(consequence: &Consequence) -> String {
         } => {
             let (us, commit) = (span(us), span(commit_us));
             if warns {
-                words.writes_near.with([&us, &commit, &span(shortest_us)])
+                t!(
+                    "consequence-writes-near",
+                    write = us,
+                    commit,
+                    timeout = span(shortest_us)
+                )
             } else {
-                words.writes.with([&us, &commit])
+                t!("consequence-writes", write = us, commit)
             }
         }
-        Consequence::Disk(condition) => {
-            super::controls().disks.of(condition).consequence.to_owned()
-        }
-        Consequence::Slow { us: 0 } => words.handles_at_once.to_owned(),
-        Consequence::Slow { us } => words.handles.with([&(1_000_000 / us.max(1))]),
+        Consequence::Disk(condition) => super::disk_condition(condition).consequence.to_owned(),
+        Consequence::Slow { us: 0 } => t!("consequence-handles-at-once").to_owned(),
+        Consequence::Slow { us } => t!("consequence-handles", count = 1_000_000 / us.max(1)),
         Consequence::Clock {
             timeout_us,
             beyond_ppm,
             ..
         } => match (timeout_us, beyond_ppm) {
-            (None, _) => words.stands_still.to_owned(),
+            (None, _) => t!("consequence-stands-still").to_owned(),
             (_, Some(beyond)) => drifts(beyond),
             (Some(us), None) => {
-                let text = if warns {
-                    &words.lasts_short
+                if warns {
+                    t!("consequence-lasts-short", duration = span(us))
                 } else {
-                    &words.lasts
-                };
-                text.with([&span(us)])
+                    t!("consequence-lasts", duration = span(us))
+                }
             }
         },
         _ => String::new(),
@@ -191,66 +179,86 @@ fn of_servers(consequence: &Consequence) -> String {
 }
 
 fn of_settings(consequence: &Consequence) -> String {
-    let (words, warns) = (consequences(), consequence.warns());
+    let warns = consequence.warns();
     match *consequence {
-        Consequence::Fit { .. } if warns => super::options().few_heartbeats.to_owned(),
-        Consequence::Fit { fit } => words.fit.with([&fit]),
+        Consequence::Fit { .. } if warns => t!("options-few-heartbeats").to_owned(),
+        Consequence::Fit { fit } => t!("consequence-fit", count = fit),
         Consequence::Spread { us, times } => {
-            let text = if warns {
-                &words.spread_narrow
+            if warns {
+                t!(
+                    "consequence-spread-narrow",
+                    duration = span(us),
+                    round_trips = times
+                )
             } else {
-                &words.spread
-            };
-            text.with([&span(us), &times])
+                t!(
+                    "consequence-spread",
+                    duration = span(us),
+                    round_trips = times
+                )
+            }
         }
-        Consequence::Lease { us: None, .. } => words.no_lease.to_owned(),
+        Consequence::Lease { us: None, .. } => t!("consequence-no-lease").to_owned(),
         Consequence::Lease {
             us: Some(us),
             beyond_ppm,
             round_trip_us,
         } => match beyond_ppm {
             Some(beyond) => drifts(beyond),
-            None if warns => words.lease_short.with([&span(us), &span(round_trip_us)]),
-            None => words.lease.with([&span(us)]),
+            None if warns => t!(
+                "consequence-lease-short",
+                duration = span(us),
+                round_trip = span(round_trip_us)
+            ),
+            None => t!("consequence-lease", duration = span(us)),
         },
-        Consequence::NobodyLeads => super::members().nobody_is_asked.to_owned(),
-        Consequence::Entries { per_second } => words.entries.with([&per_second]),
-        Consequence::Again { us: None, .. } => words.again_usual.to_owned(),
+        Consequence::NobodyLeads => t!("members-nobody-is-asked").to_owned(),
+        Consequence::Entries { per_second } => t!("consequence-entries", rate = per_second),
+        Consequence::Again { us: None, .. } => t!("consequence-again-usual").to_owned(),
         Consequence::Again {
             us: Some(us),
             round_trip_us,
         } => {
-            let text = if warns {
-                &words.again_soon
+            if warns {
+                t!(
+                    "consequence-again-soon",
+                    duration = span(us),
+                    round_trip = span(round_trip_us)
+                )
             } else {
-                &words.again
-            };
-            text.with([&span(us), &span(round_trip_us)])
+                t!(
+                    "consequence-again",
+                    duration = span(us),
+                    round_trip = span(round_trip_us)
+                )
+            }
         }
         Consequence::Asks { in_ten_seconds } => {
             let (whole, tenth) = (in_ten_seconds / 10, in_ten_seconds % 10);
-            words
-                .asks
-                .with([&format!("{whole}{}{tenth}", names().decimal)])
+            t!(
+                "consequence-asks",
+                rate = format!("{whole}{}{tenth}", t!("format-decimal-separator"))
+            )
         }
         Consequence::Reach {
             leader,
             reaches,
             needs,
         } => {
-            let text = if warns {
-                &words.reach_few
+            if warns {
+                t!("consequence-reach-few", leader, reaches, needs)
             } else {
-                &words.reach
-            };
-            text.with([&leader, &reaches, &needs])
+                t!("consequence-reach", leader, reaches, needs)
+            }
         }
         _ => String::new(),
     }
 }
 
 fn drifts((bound, differs): (u32, u32)) -> String {
-    consequences()
-        .drifts
-        .with([&chance(differs), &chance(bound)])
+    t!(
+        "consequence-drifts",
+        drift = chance(differs),
+        bound = chance(bound)
+    )
 }

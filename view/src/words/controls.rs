@@ -1,38 +1,7 @@
 //! What can be done to the cluster: the names of all controls and of their values.
 
-use crate::controls::{ControlId, ControlTexts, DiskCondition, LatencyModel, Scope, Topic};
-
-use super::controls;
-
-/// The texts of this file.
-pub struct Controls {
-    pub controls: ControlTexts,
-    pub topics: Topics,
-    pub cluster: &'static str,
-    pub differs: &'static str,
-    pub scope: &'static str,
-    pub both_ways: &'static str,
-    pub all_links: &'static str,
-    pub when: &'static str,
-    pub now: &'static str,
-    pub from_start: &'static str,
-    pub beside_hint: &'static str,
-    pub latency_models: LatencyModels,
-    pub disks: DiskTexts,
-    pub backoff_redraw: &'static str,
-    pub backoff_exponential: &'static str,
-    pub backoff_range: &'static str,
-    pub backoff_both: &'static str,
-    pub closed_loop: &'static str,
-    pub open_loop: &'static str,
-    pub spread_uniform: &'static str,
-    pub spread_zipf: &'static str,
-    pub spread_hot: &'static str,
-    pub read_index: &'static str,
-    pub read_lease: &'static str,
-    pub read_stale: &'static str,
-    pub read_log: &'static str,
-}
+use crate::controls::{ControlId, DiskCondition, LatencyModel, Scope, Topic};
+use crate::t;
 
 /// What a control is called.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -44,30 +13,16 @@ pub struct ControlText {
     pub also: &'static str,
 }
 
-/// The words of a control: its label, what it does, and what people type to find it.
-pub(super) const fn control(
-    label: &'static str,
-    title: &'static str,
-    also: &'static str,
-) -> ControlText {
-    ControlText { label, title, also }
+/// Looks up a [`ControlText`] by message id.
+macro_rules! control_text {
+    ($id:literal) => {
+        ControlText {
+            label: t!($id),
+            title: t!(concat!($id, ".title")),
+            also: t!(concat!($id, ".also")),
+        }
+    };
 }
-
-texts_of! { Topics(&'static str) for Topic {
-    network: Topic::Network,
-    partitions: Topic::Partitions,
-    damage: Topic::Damage,
-    disk: Topic::Disk,
-    clock: Topic::Clock,
-    timers: Topic::Timers,
-    setup: Topic::Setup,
-} }
-
-texts_of! { LatencyModels(&'static str) for LatencyModel {
-    constant: LatencyModel::Constant,
-    uniform: LatencyModel::Uniform,
-    log_normal: LatencyModel::LogNormal,
-} }
 
 /// A condition of a disk, and what follows from it.
 #[derive(Clone, Copy)]
@@ -76,28 +31,125 @@ pub struct DiskText {
     pub consequence: &'static str,
 }
 
-texts_of! { DiskTexts(DiskText) for DiskCondition {
-    well: DiskCondition::Well,
-    stuck: DiskCondition::Stuck,
-    full: DiskCondition::Full,
-    failing: DiskCondition::Failing,
-    lying: DiskCondition::Lying,
-    rotten: DiskCondition::Rotten,
-} }
+/// Looks up a [`DiskText`] by message id.
+macro_rules! disk_text {
+    ($id:literal) => {
+        DiskText {
+            name: t!($id),
+            consequence: t!(concat!($id, ".consequence")),
+        }
+    };
+}
 
 /// What a control is called, what it does, and what people type to find it.
 pub fn control_text(id: ControlId) -> ControlText {
-    controls().controls.of(id)
+    match id {
+        ControlId::Crash => control_text!("control-crash"),
+        ControlId::CrashKeeping => control_text!("control-crash-keeping"),
+        ControlId::CrashTorn => control_text!("control-crash-torn"),
+        ControlId::Restart => control_text!("control-restart"),
+        ControlId::Pause => control_text!("control-pause"),
+        ControlId::Resume => control_text!("control-resume"),
+        ControlId::StartElection => control_text!("control-start-election"),
+        ControlId::Isolate => control_text!("control-isolate"),
+        ControlId::Transfer => control_text!("control-transfer"),
+        ControlId::AddVoter => control_text!("control-add-voter"),
+        ControlId::AddLearner => control_text!("control-add-learner"),
+        ControlId::AddWitness => control_text!("control-add-witness"),
+        ControlId::Remove => control_text!("control-remove"),
+        ControlId::Snapshot => control_text!("control-snapshot"),
+        ControlId::Wipe => control_text!("control-wipe"),
+        ControlId::Readmit => control_text!("control-readmit"),
+        ControlId::ForceMembers => control_text!("control-force-members"),
+        ControlId::MayLead => control_text!("control-may-lead"),
+        ControlId::OwnTimeout => control_text!("control-own-timeout"),
+        ControlId::Backup => control_text!("control-backup"),
+        ControlId::RollBack => control_text!("control-roll-back"),
+        ControlId::DiskState => control_text!("control-disk-state"),
+        ControlId::DiskTakes => control_text!("control-disk-takes"),
+        ControlId::DiskLoses => control_text!("control-disk-loses"),
+        ControlId::Slow => control_text!("control-slow"),
+        ControlId::ClockRate => control_text!("control-clock-rate"),
+        ControlId::ClockAhead => control_text!("control-clock-ahead"),
+        ControlId::ClockBack => control_text!("control-clock-back"),
+        ControlId::ClockRight => control_text!("control-clock-right"),
+        ControlId::Priority => control_text!("control-priority"),
+        ControlId::Drop => control_text!("control-drop"),
+        ControlId::Duplicate => control_text!("control-duplicate"),
+        ControlId::Hold => control_text!("control-hold"),
+        ControlId::Release => control_text!("control-release"),
+        ControlId::Delay => control_text!("control-delay"),
+        ControlId::Deliver => control_text!("control-deliver"),
+        ControlId::Cut => control_text!("control-cut"),
+        ControlId::Restore => control_text!("control-restore"),
+        ControlId::Clog => control_text!("control-clog"),
+        ControlId::Unclog => control_text!("control-unclog"),
+        ControlId::Flap => control_text!("control-flap"),
+        ControlId::LatencyModel => control_text!("control-latency-model"),
+        ControlId::Latency => control_text!("control-latency"),
+        ControlId::Jitter => control_text!("control-jitter"),
+        ControlId::Loss => control_text!("control-loss"),
+        ControlId::Repeat => control_text!("control-repeat"),
+        ControlId::Corrupt => control_text!("control-corrupt"),
+        ControlId::Stragglers => control_text!("control-stragglers"),
+        ControlId::Bandwidth => control_text!("control-bandwidth"),
+        ControlId::Capacity => control_text!("control-capacity"),
+        ControlId::PlainLink => control_text!("control-plain-link"),
+        ControlId::IsolateLeader => control_text!("control-isolate-leader"),
+        ControlId::Majority => control_text!("control-majority"),
+        ControlId::LeaderMute => control_text!("control-leader-mute"),
+        ControlId::LeaderDeaf => control_text!("control-leader-deaf"),
+        ControlId::LeaderFlaps => control_text!("control-leader-flaps"),
+        ControlId::Bridge => control_text!("control-bridge"),
+        ControlId::Ring => control_text!("control-ring"),
+        ControlId::Chain => control_text!("control-chain"),
+        ControlId::HealAll => control_text!("control-heal-all"),
+        ControlId::TimersTogether => control_text!("control-timers-together"),
+        ControlId::TimersApart => control_text!("control-timers-apart"),
+        ControlId::AllStartElection => control_text!("control-all-start-election"),
+        ControlId::SendAgain => control_text!("control-send-again"),
+        ControlId::Abandon => control_text!("control-abandon"),
+        ControlId::Servers => control_text!("control-servers"),
+        ControlId::AddClient => control_text!("control-add-client"),
+        ControlId::RemoveClient => control_text!("control-remove-client"),
+        ControlId::ClientLoop => control_text!("control-client-loop"),
+        ControlId::ClientPause => control_text!("control-client-pause"),
+        ControlId::ClientOpen => control_text!("control-client-open"),
+        ControlId::ClientTimeout => control_text!("control-client-timeout"),
+        ControlId::ClientKeys => control_text!("control-client-keys"),
+        ControlId::ClientSpread => control_text!("control-client-spread"),
+        ControlId::ClientReads => control_text!("control-client-reads"),
+        ControlId::ClientReadMode => control_text!("control-client-read-mode"),
+        ControlId::ClientCas => control_text!("control-client-cas"),
+        ControlId::ClientRetry => control_text!("control-client-retry"),
+        ControlId::ClientDuplicate => control_text!("control-client-duplicate"),
+        ControlId::ClientGivesUp => control_text!("control-client-gives-up"),
+    }
 }
 
 /// What controls that belong together are about.
 pub fn topic(topic: Topic) -> &'static str {
-    controls().topics.of(topic)
+    match topic {
+        Topic::Network => t!("controls-topic-network"),
+        Topic::Partitions => t!("controls-topic-partitions"),
+        Topic::Damage => t!("controls-topic-damage"),
+        Topic::Disk => t!("controls-topic-disk"),
+        Topic::Clock => t!("controls-topic-clock"),
+        Topic::Timers => t!("controls-topic-timers"),
+        Topic::Setup => t!("controls-topic-setup"),
+    }
 }
 
 /// The condition of a disk.
 pub fn disk_condition(condition: DiskCondition) -> DiskText {
-    controls().disks.of(condition)
+    match condition {
+        DiskCondition::Well => disk_text!("controls-disk-healthy"),
+        DiskCondition::Stuck => disk_text!("controls-disk-stuck"),
+        DiskCondition::Full => disk_text!("controls-disk-full"),
+        DiskCondition::Failing => disk_text!("controls-disk-failing"),
+        DiskCondition::Lying => disk_text!("controls-disk-lying"),
+        DiskCondition::Rotten => disk_text!("controls-disk-rotten"),
+    }
 }
 
 /// Which links the dials turn, of a link between these two.
@@ -105,12 +157,16 @@ pub fn scope(scope: Scope, a: u64, b: u64) -> String {
     match scope {
         Scope::There => format!("{a} → {b}"),
         Scope::Back => format!("{b} → {a}"),
-        Scope::Both => controls().both_ways.to_owned(),
-        Scope::All => controls().all_links.to_owned(),
+        Scope::Both => t!("controls-both-ways").to_owned(),
+        Scope::All => t!("controls-all-links").to_owned(),
     }
 }
 
 /// How latencies are drawn.
 pub fn latency_model(model: LatencyModel) -> &'static str {
-    controls().latency_models.of(model)
+    match model {
+        LatencyModel::Constant => t!("controls-latency-constant"),
+        LatencyModel::Uniform => t!("controls-latency-uniform"),
+        LatencyModel::LogNormal => t!("controls-latency-log-normal"),
+    }
 }

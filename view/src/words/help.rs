@@ -1,59 +1,27 @@
 //! What the keys do, and what the shapes mean.
 
-use super::help;
-
-/// The texts of this file.
-pub struct Help {
-    pub title: &'static str,
-    pub keys_title: &'static str,
-    pub legend_title: &'static str,
-    pub legend_hint: &'static str,
-    pub legend: Legend,
-}
-
-/// What the shapes mean.
-pub struct Legend {
-    pub leader: &'static str,
-    pub candidate: &'static str,
-    pub follower: &'static str,
-    pub learner: &'static str,
-    pub witness: &'static str,
-    pub outside: &'static str,
-    pub timer: &'static str,
-    pub request: &'static str,
-    pub reply: &'static str,
-    pub committed: &'static str,
-    pub uncommitted: &'static str,
-    pub unsynced: &'static str,
-    pub configuration: &'static str,
-    pub compacted: &'static str,
-    pub commit: &'static str,
-    pub applied: &'static str,
-    pub match_index: &'static str,
-    pub next_index: &'static str,
-}
+use crate::t;
 
 /// The shapes: the class that draws each, and what it means.
 pub fn legend() -> [(&'static str, &'static str); 18] {
-    let means = &help().legend;
     [
-        ("legend-leader", means.leader),
-        ("legend-candidate", means.candidate),
-        ("legend-follower", means.follower),
-        ("legend-learner", means.learner),
-        ("legend-witness", means.witness),
-        ("legend-outside", means.outside),
-        ("legend-timer", means.timer),
-        ("legend-request", means.request),
-        ("legend-reply", means.reply),
-        ("legend-committed", means.committed),
-        ("legend-uncommitted", means.uncommitted),
-        ("legend-unsynced", means.unsynced),
-        ("legend-configuration", means.configuration),
-        ("legend-compacted", means.compacted),
-        ("legend-commit", means.commit),
-        ("legend-applied", means.applied),
-        ("legend-match", means.match_index),
-        ("legend-next", means.next_index),
+        ("legend-leader", t!("help-legend-leader")),
+        ("legend-candidate", t!("help-legend-candidate")),
+        ("legend-follower", t!("help-legend-follower")),
+        ("legend-learner", t!("help-legend-learner")),
+        ("legend-witness", t!("help-legend-witness")),
+        ("legend-outside", t!("help-legend-outside")),
+        ("legend-timer", t!("help-legend-timer")),
+        ("legend-request", t!("help-legend-request")),
+        ("legend-reply", t!("help-legend-reply")),
+        ("legend-committed", t!("help-legend-committed")),
+        ("legend-uncommitted", t!("help-legend-uncommitted")),
+        ("legend-unsynced", t!("help-legend-unsynced")),
+        ("legend-configuration", t!("help-legend-configuration")),
+        ("legend-compacted", t!("help-legend-compacted")),
+        ("legend-commit", t!("help-legend-commit")),
+        ("legend-applied", t!("help-legend-applied")),
+        ("legend-match", t!("help-legend-match-index")),
+        ("legend-next", t!("help-legend-next-index")),
     ]
 }

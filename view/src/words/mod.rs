@@ -1,9 +1,6 @@
-//! All words that a reader sees, in one folder per language.
+//! Functions that choose a message for a value and supply its arguments.
 //!
-//! What is said when is decided once, in the files beside this one: each has a struct
-//! of all its texts, and functions that choose among them and fill their gaps. A
-//! language is a value of each struct, in a folder of its own. One that lacks a text,
-//! or has one with other gaps, does not compile.
+//! The messages themselves are in the Fluent catalogs; see [`crate::i18n`].
 
 // A text says itself what it is.
 #![allow(missing_docs)]
@@ -38,13 +35,13 @@ mod page;
 mod palette;
 mod panels;
 mod parse_errors;
-mod picture;
 mod planned;
 mod player;
 mod properties;
 mod published;
 mod refusals;
 mod rules;
+mod sentence;
 pub mod situations;
 mod stage;
 mod threats;
@@ -54,8 +51,6 @@ mod verdicts;
 mod violations;
 mod why;
 mod worlds;
-
-use std::cell::Cell;
 
 pub use branches::*;
 pub use broken::*;
@@ -89,159 +84,35 @@ pub use refusals::why_skipped;
 pub use rules::*;
 pub use worlds::AppWords;
 
+pub use sentence::Sentence;
 pub use stage::*;
-pub use text::Sentence;
 pub use traces::*;
 pub use verdicts::*;
 pub use violations::*;
 pub use why::*;
 
-/// A language.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Language {
-    /// English, which everything is written in first.
-    #[default]
-    English,
-    /// German.
-    German,
-}
+pub use crate::i18n::{Language, decimal, language, span, time};
 
-/// All languages, in the order in which the page offers them.
-pub const LANGUAGES: [Language; 2] = [Language::English, Language::German];
-
-impl Language {
-    /// Its code, as browsers and links have it.
-    pub fn code(self) -> &'static str {
-        match self {
-            Language::English => "en",
-            Language::German => "de",
-        }
-    }
-
-    /// The language with this code; a region may follow, as in `de-AT`.
-    pub fn of(code: &str) -> Option<Language> {
-        let code = code.split('-').next().unwrap_or_default();
-        let same = |language: &Language| language.code().eq_ignore_ascii_case(code);
-        LANGUAGES.into_iter().find(same)
-    }
-
-    /// The one that is offered next.
-    #[must_use]
-    pub fn next(self) -> Language {
-        match self {
-            Language::English => Language::German,
-            Language::German => Language::English,
-        }
-    }
-}
-
-thread_local! {
-    // What is chosen for the whole page, and its words, unless they are built in.
-    // Everything else is handed on; this alone is not, since every sentence depends on it.
-    static CHOSEN: Cell<(Language, Option<&'static Words>)> =
-        const { Cell::new((Language::English, None)) };
-}
-
-/// The language that is chosen.
-pub fn language() -> Language {
-    CHOSEN.get().0
-}
-
-/// Chooses a language. Who shows words has to be told.
-pub fn choose(language: Language) {
-    match language {
-        Language::English => CHOSEN.set((language, None)),
-        Language::German => choose_with(language, &de::WORDS),
-    }
-}
-
-/// Chooses a language with words that were fetched.
-pub fn choose_with(language: Language, words: &'static Words) {
-    CHOSEN.set((language, Some(words)));
-}
-
-/// Says something in English, whatever is chosen.
-pub fn in_english<R>(say: impl FnOnce() -> R) -> R {
-    let chosen = CHOSEN.replace((Language::English, None));
-    let said = say();
-    CHOSEN.set(chosen);
-    said
-}
-
-/// The words of German, which the page fetches when it needs them.
-pub fn german() -> &'static Words {
-    &de::WORDS
-}
-
-/// The same in small letters, to look for it. The tables of the standard library for
-/// the letters of all languages would be kilobytes of the download.
-pub fn small(text: &str) -> String {
-    let letter = |letter: char| match letter {
-        'Ä' => 'ä',
-        'Ö' => 'ö',
-        'Ü' => 'ü',
-        other => other.to_ascii_lowercase(),
-    };
-    text.chars().map(letter).collect()
-}
-
-/// Makes the struct of all words, and a function for each of its parts. English is taken
-/// part by part, so that the parts which are needed late are fetched late.
-macro_rules! parts {
-    ($($part:ident: $Part:ty = $ENGLISH:path,)*) => {
-        /// All words of a language.
-        pub struct Words { $($part: $Part,)* }
-
-        $(#[doc = concat!("The words of `", stringify!($part), "`, in the language that is chosen.")]
-        pub fn $part() -> &'static $Part {
-            CHOSEN.get().1.map_or(&$ENGLISH, |words| &words.$part)
+/// Defines an accessor for each lab's table of texts.
+macro_rules! lab_texts {
+    ($($part:ident: $Part:ident = $TABLE:ident,)*) => {
+        $(#[doc = concat!("Returns the texts of `", stringify!($part), "` in the current language.")]
+        pub fn $part() -> &'static $part::$Part {
+            match language() {
+                Language::German => &de::$part::$TABLE,
+                Language::English => &en::$part::$TABLE,
+            }
         })*
     };
 }
 
-parts! {
-    actions: actions::Actions = en::events::ACTIONS,
-    branches: branches::Branches = en::page::BRANCHES,
-    break_it: broken::BreakIt = en::broken::BREAK_IT,
-    broken: broken::Broken = en::broken::BROKEN,
-    commands: commands::Commands = en::player::COMMANDS,
-    consequences: consequences::Consequences = en::options::CONSEQUENCES,
-    controls: controls::Controls = en::controls::CONTROLS,
-    diagram: diagram::Diagram = en::views::DIAGRAM,
-    editor: editor::Editor = en::scenarios::EDITOR,
-    events: events::Events = en::events::EVENTS,
-    extensions: extensions::Extensions = en::events::EXTENSIONS,
-    help: help::Help = en::page::HELP,
-    inspector: inspector::Inspector = en::views::INSPECTOR,
-    labs: labs::Labs = en::labs::LABS,
-    links: links::Links = en::views::LINKS,
-    logs: logs::Logs = en::views::LOGS,
-    measuring: measuring::Measuring = en::measuring::MEASURING,
-    members: members::Members = en::options::MEMBERS,
-    names: names::Names = en::page::NAMES,
-    notes: notes::Notes = en::events::NOTES,
-    options: options::Options = en::options::OPTIONS,
-    outcomes: outcomes::Outcomes = en::scenarios::OUTCOMES,
-    page: page::Page = en::page::PAGE,
-    palette: palette::Palette = en::page::PALETTE,
-    panels: panels::Panels = en::views::PANELS,
-    parse_errors: parse_errors::ParseErrors = en::scenarios::PARSE_ERRORS,
-    picture: picture::Picture = en::player::PICTURE,
-    planned: planned::Planned = en::events::PLANNED,
-    player: player::Player = en::player::PLAYER,
-    properties: properties::Properties = en::rules::PROPERTIES,
-    published: published::Published = en::published::PUBLISHED,
-    refusals: refusals::Refusals = en::explanations::REFUSALS,
-    rules: rules::Rules = en::rules::RULES,
-    situations: situations::Situations = en::situations::SITUATIONS,
-    stage: stage::Stage = en::views::STAGE,
-    threats: threats::Threats = en::threats::THREATS,
-    timeouts: timeouts::Timeouts = en::timeouts::TIMEOUTS,
-    traces: traces::Traces = en::scenarios::TRACES,
-    verdicts: verdicts::Verdicts = en::explanations::VERDICTS,
-    violations: violations::Violations = en::explanations::VIOLATIONS,
-    why: why::Why = en::explanations::WHY,
-    worlds: worlds::Worlds = en::worlds::WORLDS,
+lab_texts! {
+    labs: Labs = LABS,
+    measuring: Measuring = MEASURING,
+    published: Published = PUBLISHED,
+    threats: Threats = THREATS,
+    timeouts: Timeouts = TIMEOUTS,
+    worlds: Worlds = WORLDS,
 }
 
 #[cfg(test)]
@@ -258,10 +129,7 @@ mod tests {
     }
 
     pub(super) fn in_german<R>(say: impl FnOnce() -> R) -> R {
-        choose(Language::German);
-        let said = say();
-        choose(Language::English);
-        said
+        crate::i18n::with_language(Language::German, say)
     }
 
     #[test]
@@ -325,18 +193,5 @@ mod tests {
                 assert!(art.iter().any(|also| also.contains(getippt)), "{getippt}");
             }
         }
-    }
-
-    #[test]
-    fn a_language_is_known_by_its_code_with_or_without_a_region() {
-        assert_eq!(Language::of("de-CH"), Some(Language::German));
-        assert_eq!(Language::of("EN"), Some(Language::English));
-        assert_eq!(Language::of("den"), None);
-        for language in LANGUAGES {
-            assert_eq!(Language::of(language.code()), Some(language));
-            assert_ne!(language.next(), language);
-        }
-        assert_eq!(in_german(|| time(1_516_000)), "1,516 s");
-        assert_eq!(time(1_516_000), "1.516 s");
     }
 }

@@ -4,78 +4,11 @@ use raftworks_sim::{
     AppendRefusal, CommitReason, ElectionReason, Note, ServerId, StepDownReason, VoteRefusal,
 };
 
+use super::Sentence;
 use super::extensions::extension_sentence;
 use super::names::role_name;
-use super::notes;
-use super::text::{Line, Sentence, Text};
-
-/// The texts of this file.
-pub struct Notes {
-    /// Why a server starts an election, as it follows its name.
-    pub timed_out: &'static str,
-    pub no_winner: &'static str,
-    pub asked: &'static str,
-    pub pre_vote_won: &'static str,
-    pub transfer: &'static str,
-    /// A server, why, and the term.
-    pub election: Line<3>,
-    /// A voter, a candidate, a term.
-    pub vote_granted: Line<3>,
-    /// A candidate, and how many votes of how many.
-    pub own_vote: Line<3>,
-    /// A candidate, a voter, and how many votes of how many.
-    pub vote_received: Line<4>,
-    pub vote_denied: Line<4>,
-    /// A leader, a term.
-    pub elected: Line<2>,
-    /// A server, a leader, a term.
-    pub recognized: Line<3>,
-    /// A server, a term, from whom.
-    pub term_adopted: Line<3>,
-    /// A server, what it was, why.
-    pub stepped_down: Line<3>,
-    /// Why: who is in which term.
-    pub higher_term: Text<2>,
-    pub leader_exists: Text<1>,
-    pub no_quorum: &'static str,
-    pub disk_stalled: &'static str,
-    pub others_can_lead: &'static str,
-    pub removed: Text<1>,
-    pub one_entry: Text<1>,
-    pub many_entries: Text<2>,
-    /// A server, entries.
-    pub appended: Line<2>,
-    pub entries_removed: Line<2>,
-    /// A leader, a follower, an index.
-    pub match_advanced: Line<3>,
-    /// A leader, an index, a follower.
-    pub next_moved_back: Line<3>,
-    /// An index, a leader.
-    pub committed: Line<2>,
-    /// A server, an index.
-    pub learned_commit: Line<2>,
-    /// An index, its term, a leader.
-    pub withheld: Line<3>,
-    pub waits_anew: Line<1>,
-    /// A voter, a candidate: how the sentences below begin.
-    pub refuses_vote: Text<2>,
-    /// The beginning, the current term.
-    pub stale_term: Line<2>,
-    pub already_voted: Line<2>,
-    /// The beginning, index and term of the candidate's last entry, and of its own.
-    pub log_behind: Line<5>,
-    pub leading: Line<1>,
-    pub leader_alive: Line<2>,
-    /// The beginning, its own priority, the candidate's.
-    pub lower_priority: Line<3>,
-    pub lease_promised: Line<1>,
-    /// A follower, a leader: how the sentences below begin.
-    pub refuses_entries: Text<2>,
-    /// The beginning, the entry asked for, the last one.
-    pub too_short: Line<3>,
-    /// The beginning, an index, its own term, the leader's term.
-    pub term_mismatch: Line<4>,
-}
+use super::sentence::sentence;
+use crate::t;
 
 /// How much a decision matters to the reader.
 pub(super) fn weight(note: &Note) -> u8 {
@@ -112,123 +45,160 @@ pub(super) fn weight(note: &Note) -> u8 {
 }
 
 pub(super) fn election_reason(reason: ElectionReason) -> &'static str {
-    let words = notes();
     match reason {
-        ElectionReason::TimedOut => words.timed_out,
-        ElectionReason::NoWinner => words.no_winner,
-        ElectionReason::Asked => words.asked,
-        ElectionReason::PreVoteWon => words.pre_vote_won,
-        ElectionReason::Transfer { .. } => words.transfer,
+        ElectionReason::TimedOut => t!("note-timed-out"),
+        ElectionReason::NoWinner => t!("note-no-winner"),
+        ElectionReason::Asked => t!("note-asked"),
+        ElectionReason::PreVoteWon => t!("note-pre-vote-won"),
+        ElectionReason::Transfer { .. } => t!("note-transfer"),
     }
 }
 
 pub(super) fn note_sentence(server: ServerId, note: &Note) -> Sentence {
-    let words = notes();
     match note {
         Note::ElectionStarted { term, reason } => {
             let why = election_reason(*reason);
-            words.election.with([&server, &why, term])
+            sentence!("note-election", server, reason = why, term)
         }
         Note::VoteGranted { candidate, term } => {
-            words.vote_granted.with([&server, candidate, term])
+            sentence!("note-vote-granted", server, candidate, term)
         }
         Note::VoteRefused {
             candidate, reason, ..
-        } => why_refused(&words.refuses_vote.with([&server, candidate]), reason),
+        } => why_refused(&t!("note-refuses-vote", server, candidate), reason),
         Note::VoteCounted {
             voter,
             granted,
             votes,
             needed,
         } => match (*voter == server, granted) {
-            (true, _) => words.own_vote.with([&server, votes, needed]),
-            (false, true) => words.vote_received.with([&server, voter, votes, needed]),
-            (false, false) => words.vote_denied.with([&server, voter, votes, needed]),
+            (true, _) => sentence!("note-own-vote", server, votes, needed),
+            (false, true) => sentence!("note-vote-received", server, voter, votes, needed),
+            (false, false) => sentence!("note-vote-denied", server, voter, votes, needed),
         },
-        Note::LeaderElected { term, .. } => words.elected.with([&server, term]),
-        Note::LeaderRecognized { leader, term } => words.recognized.with([&server, leader, term]),
-        Note::TermAdopted { from, new, .. } => words.term_adopted.with([&server, new, from]),
+        Note::LeaderElected { term, .. } => sentence!("note-elected", server, term),
+        Note::LeaderRecognized { leader, term } => {
+            sentence!("note-recognized", server, leader, term)
+        }
+        Note::TermAdopted { from, new, .. } => {
+            sentence!("note-term-adopted", server, term = new, from)
+        }
         Note::SteppedDown { was, reason } => {
             let why = match reason {
-                StepDownReason::HigherTerm { term, from } => words.higher_term.with([from, term]),
-                StepDownReason::LeaderExists { leader } => words.leader_exists.with([leader]),
-                StepDownReason::NoQuorum => words.no_quorum.to_owned(),
-                StepDownReason::DiskStalled => words.disk_stalled.to_owned(),
-                StepDownReason::Removed { index } => words.removed.with([index]),
-                StepDownReason::OthersCanLead => words.others_can_lead.to_owned(),
+                StepDownReason::HigherTerm { term, from } => {
+                    t!("note-higher-term", server = from, term)
+                }
+                StepDownReason::LeaderExists { leader } => t!("note-leader-exists", leader),
+                StepDownReason::NoQuorum => t!("note-no-quorum").to_owned(),
+                StepDownReason::DiskStalled => t!("note-disk-stalled").to_owned(),
+                StepDownReason::Removed { index } => t!("note-removed", index),
+                StepDownReason::OthersCanLead => t!("note-others-can-lead").to_owned(),
             };
-            words.stepped_down.with([&server, &role_name(*was), &why])
+            sentence!(
+                "note-stepped-down",
+                server,
+                role = role_name(*was),
+                reason = why
+            )
         }
         Note::EntriesAppended { first, last } => {
-            words.appended.with([&server, &entries(first.0, last.0)])
+            sentence!("note-appended", server, entries = entries(first.0, last.0))
         }
         Note::EntriesRemoved { first, last } => {
             let what = entries(first.0, last.0);
-            words.entries_removed.with([&server, &what])
+            sentence!("note-entries-removed", server, entries = what)
         }
         Note::AppendRefused { leader, reason } => append_refused(server, *leader, reason),
         Note::MatchAdvanced {
             follower,
             match_index,
-        } => words.match_advanced.with([&server, follower, match_index]),
+        } => sentence!("note-match-advanced", server, follower, match_index),
         Note::NextMovedBack {
             follower,
             next_index,
-        } => words.next_moved_back.with([&server, next_index, follower]),
+        } => sentence!("note-next-moved-back", server, next_index, follower),
         Note::CommitAdvanced { index, reason } => match reason {
-            CommitReason::Majority => words.committed.with([index, &server]),
-            CommitReason::LeaderSaid { .. } => words.learned_commit.with([&server, index]),
+            CommitReason::Majority => sentence!("note-committed", index, server),
+            CommitReason::LeaderSaid { .. } => sentence!("note-learned-commit", server, index),
         },
-        Note::CommitWithheld { index, term } => words.withheld.with([index, term, &server]),
-        Note::TimerReset { .. } => words.waits_anew.with([&server]),
+        Note::CommitWithheld { index, term } => sentence!("note-withheld", index, term, server),
+        Note::TimerReset { .. } => sentence!("note-timer-reset", server),
         other => extension_sentence(server, other),
     }
 }
 
 fn entries(first: u64, last: u64) -> String {
     if first == last {
-        notes().one_entry.with([&first])
+        t!("note-one-entry", index = first)
     } else {
-        notes().many_entries.with([&first, &last])
+        t!("note-many-entries", first, last)
     }
 }
 
 pub(super) fn why_refused(start: &str, reason: &VoteRefusal) -> Sentence {
-    let words = notes();
     match reason {
-        VoteRefusal::StaleTerm { current } => words.stale_term.with([&start, current]),
+        VoteRefusal::StaleTerm { current } => {
+            sentence!("note-stale-term", refusal = start, current)
+        }
         VoteRefusal::AlreadyVoted { for_candidate } => {
-            words.already_voted.with([&start, for_candidate])
+            sentence!(
+                "note-already-voted",
+                refusal = start,
+                candidate = for_candidate
+            )
         }
         VoteRefusal::LogBehind {
             candidate: theirs,
             voter,
         } => {
             let theirs = (theirs.index, theirs.term);
-            words
-                .log_behind
-                .with([&start, &theirs.0, &theirs.1, &voter.index, &voter.term])
+            sentence!(
+                "note-log-behind",
+                refusal = start,
+                candidate_index = theirs.0,
+                candidate_term = theirs.1,
+                index = voter.index,
+                term = voter.term
+            )
         }
-        VoteRefusal::Leading => words.leading.with([&start]),
-        VoteRefusal::LeaderAlive { leader, .. } => words.leader_alive.with([&start, leader]),
+        VoteRefusal::Leading => sentence!("note-leading", refusal = start),
+        VoteRefusal::LeaderAlive { leader, .. } => {
+            sentence!("note-leader-alive", refusal = start, leader)
+        }
         VoteRefusal::LowerPriority { candidate, voter } => {
-            words.lower_priority.with([&start, voter, candidate])
+            sentence!(
+                "note-lower-priority",
+                refusal = start,
+                priority = voter,
+                candidate_priority = candidate
+            )
         }
-        VoteRefusal::LeasePromised { .. } => words.lease_promised.with([&start]),
+        VoteRefusal::LeasePromised { .. } => sentence!("note-lease-promised", refusal = start),
     }
 }
 
 fn append_refused(server: ServerId, leader: ServerId, reason: &AppendRefusal) -> Sentence {
-    let words = notes();
-    let start = words.refuses_entries.with([&server, &leader]);
+    let start = t!("note-refuses-entries", server, leader);
     match reason {
-        AppendRefusal::StaleTerm { current } => words.stale_term.with([&start, current]),
+        AppendRefusal::StaleTerm { current } => {
+            sentence!("note-stale-term", refusal = start, current)
+        }
         AppendRefusal::TooShort { probed, last } => {
-            words.too_short.with([&start, probed, &last.index])
+            sentence!(
+                "note-too-short",
+                refusal = start,
+                probed,
+                index = last.index
+            )
         }
         AppendRefusal::TermMismatch { leader, follower } => {
-            let mismatch = &words.term_mismatch;
-            mismatch.with([&start, &leader.index, follower, &leader.term])
+            sentence!(
+                "note-term-mismatch",
+                refusal = start,
+                index = leader.index,
+                term = follower,
+                leader_term = leader.term
+            )
         }
     }
 }

@@ -2,29 +2,11 @@
 
 use raftworks_sim::{Limit, Own, Rule, Setting};
 
-use super::text::Text;
-use super::{options, rule_text, span};
+use super::rule_text;
 use crate::controls::OptionGroup;
+use crate::i18n::span;
 use crate::settings::Warning;
-
-/// The texts of this file.
-pub struct Options {
-    pub title: &'static str,
-    pub hint: &'static str,
-    pub groups: OptionGroups,
-    pub options: OptionTexts,
-    pub few_heartbeats: &'static str,
-    /// A round trip, and the shortest election timeout.
-    pub slow_votes: Text<2>,
-}
-
-texts_of! { OptionGroups(&'static str) for OptionGroup {
-    elections: OptionGroup::Elections,
-    replication: OptionGroup::Replication,
-    snapshots_and_reads: OptionGroup::SnapshotsAndReads,
-    priorities: OptionGroup::Priorities,
-    limits: OptionGroup::Limits,
-} }
+use crate::t;
 
 /// What an option is called.
 #[derive(Clone, Copy)]
@@ -36,91 +18,61 @@ pub struct OptionText {
     pub also: &'static str,
 }
 
-/// The words of an option: its label, what it is good for, and what people type to find it.
-pub(super) const fn option(
-    label: &'static str,
-    purpose: &'static str,
-    also: &'static str,
-) -> OptionText {
-    OptionText {
-        label,
-        purpose,
-        also,
-    }
+/// Looks up a [`OptionText`] by message id.
+macro_rules! option_text {
+    ($id:literal) => {
+        OptionText {
+            label: t!($id),
+            purpose: t!(concat!($id, ".purpose")),
+            also: t!(concat!($id, ".also")),
+        }
+    };
 }
-
-/// The words of each option.
-pub struct OptionTexts {
-    pub pre_vote: OptionText,
-    pub check_quorum: OptionText,
-    pub check_disk: OptionText,
-    pub stickiness: OptionText,
-    pub backoff: OptionText,
-    pub election_timeout: OptionText,
-    pub heartbeat: OptionText,
-    pub batch: OptionText,
-    pub window: OptionText,
-    pub catch_up: OptionText,
-    pub snapshots: OptionText,
-    pub trailing: OptionText,
-    pub chunk: OptionText,
-    pub apply: OptionText,
-    pub load: OptionText,
-    pub lease: OptionText,
-    pub read_timeout: OptionText,
-    pub priority: OptionText,
-    pub campaign: OptionText,
-    pub protection: OptionText,
-    pub limits: LimitTexts,
-}
-
-texts_of! { LimitTexts(OptionText) for Limit {
-    uncommitted_entries: Limit::UncommittedEntries,
-    uncommitted_bytes: Limit::UncommittedBytes,
-    log_entries: Limit::LogEntries,
-    command_bytes: Limit::CommandBytes,
-    message_bytes: Limit::MessageBytes,
-    flight_bytes: Limit::FlightBytes,
-    reads: Limit::Reads,
-    snapshots_sent: Limit::Snapshots,
-    snapshot_bytes: Limit::SnapshotBytes,
-    snapshot_parts: Limit::SnapshotParts,
-    messages_per_second: Limit::MessagesPerSecond,
-} }
 
 /// What an option is called, and what it is good for. A rule is called by its sentence.
 pub fn option_text(setting: Setting) -> OptionText {
-    let texts = &options().options;
     match setting {
-        Setting::PreVote(_) => texts.pre_vote,
-        Setting::CheckQuorum(_) => texts.check_quorum,
-        Setting::CheckDisk(_) => texts.check_disk,
-        Setting::Stickiness(_) => texts.stickiness,
-        Setting::CatchUp(_) => texts.catch_up,
-        Setting::Lease(_) => texts.lease,
-        Setting::Backoff(_) => texts.backoff,
-        Setting::Batch(_) => texts.batch,
-        Setting::Window(_) => texts.window,
-        Setting::Snapshots(_) => texts.snapshots,
-        Setting::Trailing(_) => texts.trailing,
-        Setting::Chunk(_) => texts.chunk,
-        Setting::Priority(..) => texts.priority,
-        Setting::ReadTimeout(_) => texts.read_timeout,
-        Setting::Limit(limit, _) => texts.limits.of(limit),
-        Setting::ElectionTimeout(_) => texts.election_timeout,
-        Setting::Heartbeat(_) => texts.heartbeat,
-        Setting::Apply(_) => texts.apply,
-        Setting::Load(_) => texts.load,
-        Setting::Protection(_) => texts.protection,
+        Setting::PreVote(_) => option_text!("option-pre-vote"),
+        Setting::CheckQuorum(_) => option_text!("option-check-quorum"),
+        Setting::CheckDisk(_) => option_text!("option-check-disk"),
+        Setting::Stickiness(_) => option_text!("option-stickiness"),
+        Setting::CatchUp(_) => option_text!("option-catch-up"),
+        Setting::Lease(_) => option_text!("option-lease"),
+        Setting::Backoff(_) => option_text!("option-backoff"),
+        Setting::Batch(_) => option_text!("option-batch"),
+        Setting::Window(_) => option_text!("option-window"),
+        Setting::Snapshots(_) => option_text!("option-snapshots"),
+        Setting::Trailing(_) => option_text!("option-trailing"),
+        Setting::Chunk(_) => option_text!("option-chunk"),
+        Setting::Priority(..) => option_text!("option-priority"),
+        Setting::ReadTimeout(_) => option_text!("option-read-timeout"),
+        Setting::Limit(limit, _) => match limit {
+            Limit::UncommittedEntries => option_text!("option-limit-uncommitted-entries"),
+            Limit::UncommittedBytes => option_text!("option-limit-uncommitted-bytes"),
+            Limit::LogEntries => option_text!("option-limit-log-entries"),
+            Limit::CommandBytes => option_text!("option-limit-command-bytes"),
+            Limit::MessageBytes => option_text!("option-limit-message-bytes"),
+            Limit::FlightBytes => option_text!("option-limit-flight-bytes"),
+            Limit::Reads => option_text!("option-limit-reads"),
+            Limit::Snapshots => option_text!("option-limit-snapshots-sent"),
+            Limit::SnapshotBytes => option_text!("option-limit-snapshot-bytes"),
+            Limit::SnapshotParts => option_text!("option-limit-snapshot-parts"),
+            Limit::MessagesPerSecond => option_text!("option-limit-messages-per-second"),
+        },
+        Setting::ElectionTimeout(_) => option_text!("option-election-timeout"),
+        Setting::Heartbeat(_) => option_text!("option-heartbeat"),
+        Setting::Apply(_) => option_text!("option-apply"),
+        Setting::Load(_) => option_text!("option-load"),
+        Setting::Protection(_) => option_text!("option-protection"),
         Setting::Own(_, own) => match own {
-            Own::ElectionTimeout(_) => texts.election_timeout,
-            Own::Heartbeat(_) => texts.heartbeat,
-            Own::PreVote(_) => texts.pre_vote,
-            Own::CheckQuorum(_) => texts.check_quorum,
-            Own::Stickiness(_) => texts.stickiness,
-            Own::Campaign(_) => texts.campaign,
-            Own::Apply(_) => texts.apply,
-            Own::Load(_) => texts.load,
+            Own::ElectionTimeout(_) => option_text!("option-election-timeout"),
+            Own::Heartbeat(_) => option_text!("option-heartbeat"),
+            Own::PreVote(_) => option_text!("option-pre-vote"),
+            Own::CheckQuorum(_) => option_text!("option-check-quorum"),
+            Own::Stickiness(_) => option_text!("option-stickiness"),
+            Own::Campaign(_) => option_text!("option-campaign"),
+            Own::Apply(_) => option_text!("option-apply"),
+            Own::Load(_) => option_text!("option-load"),
             Own::Rule(which, _) => rule_option(Rule::Raft(which)),
         },
         Setting::Rule(which, _) => rule_option(which),
@@ -129,24 +81,37 @@ pub fn option_text(setting: Setting) -> OptionText {
 
 fn rule_option(which: Rule) -> OptionText {
     let text = rule_text(which);
-    option(text.sentence, "", text.also)
+    OptionText {
+        label: text.sentence,
+        purpose: "",
+        also: text.also,
+    }
 }
 
 /// What a group of options is about.
 pub fn option_group(group: OptionGroup) -> &'static str {
-    options().groups.of(group)
+    match group {
+        OptionGroup::Elections => t!("options-group-elections"),
+        OptionGroup::Replication => t!("options-group-replication"),
+        OptionGroup::SnapshotsAndReads => t!("options-group-snapshots-and-reads"),
+        OptionGroup::Priorities => t!("options-group-priorities"),
+        OptionGroup::Limits => t!("options-group-limits"),
+    }
 }
 
 /// Timers that cannot work.
 pub fn timer_warning(warning: Warning) -> String {
     match warning {
-        Warning::Heartbeat => options().few_heartbeats.to_owned(),
+        Warning::Heartbeat => t!("options-few-heartbeats").to_owned(),
         Warning::RoundTrip {
             round_trip_us,
             shortest_us,
         } => {
-            let warning = &options().slow_votes;
-            warning.with([&span(round_trip_us), &span(shortest_us)])
+            t!(
+                "options-slow-votes",
+                round_trip = span(round_trip_us),
+                timeout = span(shortest_us)
+            )
         }
     }
 }

@@ -1,32 +1,141 @@
-//! What was seen when a scenario did not come out as it expects, and when a healed
-//! cluster did not recover. A language says it itself: it is fetched with its other words.
+//! Messages for unmet scenario expectations and failed liveness checks.
 
 use raftworks_sim::liveness::Missing;
-use raftworks_sim::scenario::Seen;
+use raftworks_sim::scenario::{Instead, Seen, Stage, State};
+use raftworks_sim::{ServerId, Span};
 
-use super::outcomes;
+use super::{role_name, servers, violation};
+use crate::i18n::{join, span, time};
+use crate::t;
 
-/// How a language says it.
-pub struct Outcomes {
-    pub seen: fn(&Seen) -> String,
-    pub missing: fn(&Missing) -> String,
-}
-
-/// When an expectation did not come out, and what was so instead.
+/// Describes when an expectation failed, and the actual state.
 pub fn seen(seen: &Seen) -> String {
-    (outcomes().seen)(seen)
+    match seen {
+        Seen::At(at, actual) => t!(
+            "outcome-at",
+            time = format_time(at.0),
+            actual = describe_actual(actual)
+        ),
+        Seen::ToTheEnd(actual) => t!("outcome-at-end", actual = describe_actual(actual)),
+        Seen::TooShort(end) => t!("outcome-too-short", time = format_time(end.0)),
+    }
 }
 
-/// What a healed cluster did not come to in time.
+/// Describes what a healed cluster failed to achieve in time.
 pub fn missing(missing: &Missing) -> String {
-    (outcomes().missing)(missing)
+    match missing {
+        Missing::Leader {
+            within_us,
+            returns,
+            roles,
+        } => {
+            let mut problem = t!(
+                "outcome-missing-leader",
+                duration = format_duration(*within_us)
+            );
+            if let Some(count) = returns {
+                problem = t!("outcome-livelock", problem, count);
+            }
+            if roles.is_empty() {
+                return problem;
+            }
+            let roles = roles.iter().map(|(server, role, term)| {
+                let (identifier, role) = (format!("{role:?}"), role_name(*role));
+                t!("outcome-role", server, identifier, role, term)
+            });
+            format!("{problem}; {}", join(roles, t!("outcome-separator")))
+        }
+        Missing::Answers { asked, within_us } => {
+            t!(
+                "outcome-missing-answers",
+                time = format_time(asked.0),
+                duration = format_duration(*within_us)
+            )
+        }
+        Missing::Convergence { last, applied } => {
+            let problem = t!("outcome-missing-convergence", index = last);
+            if applied.is_empty() {
+                return problem;
+            }
+            let applied = applied
+                .iter()
+                .map(|(server, index)| t!("outcome-applied", server, index));
+            let servers = join(applied, t!("outcome-separator"));
+            t!("outcome-applied-list", problem, servers)
+        }
+        Missing::LeavesJoint(leader) => t!("outcome-still-joint", leader),
+    }
+}
+
+fn format_time(us: u64) -> String {
+    t!(
+        "outcome-time",
+        literal = Span::exactly(us),
+        localized = time(us)
+    )
+}
+
+fn format_duration(us: u64) -> String {
+    t!(
+        "outcome-time",
+        literal = Span::exactly(us),
+        localized = span(us)
+    )
+}
+
+fn describe_actual(actual: &Instead) -> String {
+    match actual {
+        Instead::Leader(Some(leader)) => t!("outcome-leader", leader),
+        Instead::Leader(None) => t!("outcome-no-leader").to_owned(),
+        Instead::Servers(states) => describe_servers(states),
+        Instead::Leaderless(states) => {
+            format!("{}; {}", t!("outcome-no-leader"), describe_servers(states))
+        }
+        Instead::Wrote(write) => t!("outcome-wrote", write),
+        Instead::Answer(Some(answer)) => answer.clone(),
+        Instead::Answer(None) => t!("outcome-no-answer").to_owned(),
+        Instead::Violations(all) if all.is_empty() => t!("outcome-no-violation").to_owned(),
+        Instead::Violations(all) => join(all.iter().map(violation), "; "),
+        Instead::Happened(count) => t!("outcome-happened", count),
+    }
+}
+
+fn describe_servers(states: &[(ServerId, Option<State>)]) -> String {
+    let each = states.iter().map(|(server, state)| match state {
+        Some(state) => t!("outcome-server", server, state = describe_state(state)),
+        None => t!("outcome-server", server, state = t!("outcome-down")),
+    });
+    join(each, "; ")
+}
+
+fn describe_state(state: &State) -> String {
+    match state {
+        State::Committed(index) => t!("outcome-committed", index),
+        State::Value(value) => value.clone(),
+        State::Log(last, applied) => t!(
+            "outcome-log-end",
+            index = last.index,
+            term = last.term,
+            applied
+        ),
+        State::Terms(terms) if terms.is_empty() => t!("outcome-empty-log").to_owned(),
+        State::Terms(terms) => t!("outcome-log", terms = join(terms, " ")),
+        State::Term(term) => t!("outcome-term", term),
+        State::Voters(voters, stage) => {
+            let ids = join(voters.iter().map(|id| format!(" {id}")), "");
+            let voters = t!("outcome-voters", ids, servers = servers(voters));
+            match stage {
+                Stage::Committed => voters,
+                Stage::Uncommitted => t!("outcome-uncommitted", voters),
+                Stage::Joint => t!("outcome-joint", voters),
+            }
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use raftworks_sim::{Index, Position, Role, ServerId, Term, Time};
-
-    use raftworks_sim::scenario::{Instead, Stage, State};
 
     use super::*;
     use crate::words::tests::in_german;

@@ -1,13 +1,5 @@
 //! The commands of the palette.
 
-/// The texts of this file.
-pub struct Palette {
-    pub title: &'static str,
-    /// In its field.
-    pub hint: &'static str,
-    pub nothing_found: &'static str,
-}
-
 /// An action of the scenario language.
 pub fn do_action(text: &str) -> String {
     let mut text = text.to_owned();

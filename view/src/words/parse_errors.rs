@@ -1,32 +1,154 @@
-//! Why a text of the scenario language cannot be read. A language says all of it
-//! itself: it is fetched with its other words.
+//! Messages for errors in the scenario language.
 
-use raftworks_sim::scenario::ParseError;
+use raftworks_sim::Span;
+use raftworks_sim::scenario::{Expected, Limit, ParseError, Thing};
 
-use super::parse_errors;
+use super::refusals::no_members;
+use crate::t;
 
-/// How a language says it.
-pub struct ParseErrors {
-    /// With the place.
-    pub mistake: fn(&ParseError) -> String,
-    /// Without: for texts of a few words.
-    pub problem: fn(&ParseError) -> String,
-}
-
-/// What is wrong with a text, and where.
+/// Describes a parse error, with its line and column.
 pub fn mistake(error: &ParseError) -> String {
-    (parse_errors().mistake)(error)
+    t!(
+        "parse-error",
+        line = error.line,
+        column = error.column,
+        problem = problem(error)
+    )
 }
 
-/// What is wrong with a text of a few words.
+/// Describes a parse error without its position, for input of a few words.
 pub fn problem(error: &ParseError) -> String {
-    (parse_errors().problem)(error)
+    let found = match &error.found {
+        Some(word) => t!("parse-quoted", word),
+        None => describe_thing(Thing::EndOfLine).to_owned(),
+    };
+    let problem = t!(
+        "parse-problem",
+        expected = describe_expected(&error.expected),
+        found
+    );
+    match &error.nearest {
+        Some(word) => t!("parse-suggestion", problem, word),
+        None => problem,
+    }
+}
+
+fn describe_expected(expected: &Expected) -> String {
+    match expected {
+        Expected::Word(word) => t!("parse-quoted", word),
+        Expected::Once(word) => t!("parse-expected-once", word),
+        Expected::Thing(thing) => describe_thing(*thing).to_owned(),
+        Expected::Within(kind, limit) => describe_limit(*kind, *limit),
+        Expected::BeforeTheEnd(end) => t!("parse-expected-before-end", end = Span::exactly(end.0)),
+        Expected::Members(error) => t!("parse-expected-members", reason = no_members(error)),
+    }
+}
+
+fn describe_thing(thing: Thing) -> &'static str {
+    match thing {
+        Thing::EndOfLine => t!("parse-expected-end-of-line"),
+        Thing::ClosingMark => t!("parse-expected-closing-mark"),
+        Thing::Escape => t!("parse-expected-escape"),
+        Thing::Statement => t!("parse-expected-statement"),
+        Thing::Servers => t!("parse-expected-servers"),
+        Thing::NamedServers => t!("parse-expected-named-servers"),
+        Thing::NewName => t!("parse-expected-new-name"),
+        Thing::AnotherGroup => t!("parse-expected-another-group"),
+        Thing::Direction => t!("parse-expected-direction"),
+        Thing::FreshLog => t!("parse-expected-fresh-log"),
+        Thing::ClientNumber => t!("parse-expected-client-number"),
+        Thing::HowManyServers => t!("parse-expected-how-many-servers"),
+        Thing::ElectionQuorum => t!("parse-expected-election-quorum"),
+        Thing::CommitQuorum => t!("parse-expected-commit-quorum"),
+        Thing::MemberKind => t!("parse-expected-member-kind"),
+        Thing::PositiveTime => t!("parse-expected-positive-time"),
+        Thing::HeartbeatTime => t!("parse-expected-heartbeat-time"),
+        Thing::ShortHeartbeat => t!("parse-expected-short-heartbeat"),
+        Thing::LongTimeout => t!("parse-expected-long-timeout"),
+        Thing::Time => t!("parse-expected-time"),
+        Thing::Span => t!("parse-expected-span"),
+        Thing::PositiveSpan => t!("parse-expected-positive-span"),
+        Thing::LaterTime => t!("parse-expected-later-time"),
+        Thing::Percentage => t!("parse-expected-percentage"),
+        Thing::Rate => t!("parse-expected-rate"),
+        Thing::Number => t!("parse-expected-number"),
+        Thing::EventNumber => t!("parse-expected-event-number"),
+        Thing::TermNumber => t!("parse-expected-term-number"),
+        Thing::Index => t!("parse-expected-index"),
+        Thing::EntryIndex => t!("parse-expected-entry-index"),
+        Thing::FirstLost => t!("parse-expected-first-lost"),
+        Thing::Entries => t!("parse-expected-entries"),
+        Thing::Priority => t!("parse-expected-priority"),
+        Thing::Most => t!("parse-expected-most"),
+        Thing::Times => t!("parse-expected-times"),
+        Thing::WhichMessage => t!("parse-expected-which-message"),
+        Thing::Survivors => t!("parse-expected-survivors"),
+        Thing::Bandwidth => t!("parse-expected-bandwidth"),
+        Thing::Capacity => t!("parse-expected-capacity"),
+        Thing::Rule => t!("parse-expected-rule"),
+        Thing::Option => t!("parse-expected-option"),
+        Thing::Own => t!("parse-expected-own"),
+        Thing::OnOrOff => t!("parse-expected-on-or-off"),
+        Thing::Lease => t!("parse-expected-lease"),
+        Thing::Backoff => t!("parse-expected-backoff"),
+        Thing::Limited => t!("parse-expected-limited"),
+        Thing::Application => t!("parse-expected-application"),
+        Thing::Protection => t!("parse-expected-protection"),
+        Thing::LinkChange => t!("parse-expected-link-change"),
+        Thing::MessageKind => t!("parse-expected-message-kind"),
+        Thing::ForgedKind => t!("parse-expected-forged-kind"),
+        Thing::DiskFault => t!("parse-expected-disk-fault"),
+        Thing::ClockFault => t!("parse-expected-clock-fault"),
+        Thing::AboutClient => t!("parse-expected-about-client"),
+        Thing::EveryFirst => t!("parse-expected-every-first"),
+        Thing::ReadsAndCas => t!("parse-expected-reads-and-cas"),
+        Thing::Action => t!("parse-expected-action"),
+        Thing::Order => t!("parse-expected-order"),
+        Thing::Happening => t!("parse-expected-happening"),
+        Thing::Condition => t!("parse-expected-condition"),
+        Thing::ByOrAt => t!("parse-expected-by-or-at"),
+        Thing::Property => t!("parse-expected-property"),
+        Thing::HowOften => t!("parse-expected-how-often"),
+        Thing::RightOrWrong => t!("parse-expected-right-or-wrong"),
+        Thing::WrongChoice => t!("parse-expected-wrong-choice"),
+        Thing::RightChoice => t!("parse-expected-right-choice"),
+        Thing::Because => t!("parse-expected-because"),
+        Thing::Topic => t!("parse-expected-topic"),
+        Thing::TextAbove => t!("parse-expected-text-above"),
+        Thing::LanguageCode => t!("parse-expected-language-code"),
+        Thing::OneTranslation => t!("parse-expected-one-translation"),
+    }
+}
+
+fn describe_limit(kind: Limit, limit: u64) -> String {
+    match kind {
+        Limit::TextBytes => t!("parse-limit-text-bytes", limit),
+        Limit::Steps => t!("parse-limit-steps", limit),
+        Limit::Expectations => t!("parse-limit-expectations", limit),
+        Limit::Clients => t!("parse-limit-clients", limit),
+        Limit::LogEntries => t!("parse-limit-log-entries", limit),
+        Limit::Words => t!("parse-limit-words", limit),
+        Limit::Key => t!("parse-limit-key", limit),
+        Limit::Value => t!("parse-limit-value", limit),
+        Limit::ExpectedValue => t!("parse-limit-expected-value", limit),
+        Limit::Servers => t!("parse-limit-servers", limit),
+        Limit::Server => t!("parse-limit-server", limit),
+        Limit::Client => t!("parse-limit-client", limit),
+        Limit::Term => t!("parse-limit-term", limit),
+        Limit::Pause => t!("parse-limit-pause", limit),
+        Limit::Operations => t!("parse-limit-operations", limit),
+        Limit::Keys => t!("parse-limit-keys", limit),
+        Limit::Batch => t!("parse-limit-batch", limit),
+        Limit::Window => t!("parse-limit-window", limit),
+        Limit::Snapshots => t!("parse-limit-snapshots", limit),
+        Limit::Chunk => t!("parse-limit-chunk", limit),
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use raftworks_sim::Scenario;
-    use raftworks_sim::scenario::{Expected, Limit, Thing, parse_action};
+    use raftworks_sim::scenario::parse_action;
 
     use super::*;
     use crate::words::tests::{in_german, numbers};

@@ -4,73 +4,38 @@ use raftworks_sim::scenario::{Order, Step, When};
 use raftworks_sim::{Action, Selector};
 
 use super::actions::{done, meant};
-use super::text::Text;
-use super::{actions, events, planned};
-
-/// The texts of this file.
-pub struct Planned {
-    /// A sentence that says what.
-    pub scenario: Text<1>,
-    /// When, in the scenario language, and that sentence.
-    pub scenario_when: Text<2>,
-    pub scenario_says: Text<1>,
-    pub scenario_asks: Text<1>,
-    /// A line of the scenario language.
-    pub scenario_line: Text<1>,
-    pub yours: Text<1>,
-    /// Whom an action means, within a sentence.
-    pub leader: &'static str,
-    pub follower: &'static str,
-    pub followers: &'static str,
-    pub down: &'static str,
-    pub up: &'static str,
-    pub paused: &'static str,
-    pub candidates: &'static str,
-    pub voters: &'static str,
-    pub learners: &'static str,
-    pub witnesses: &'static str,
-    pub majority: &'static str,
-    pub minority: &'static str,
-    pub newest: &'static str,
-    pub oldest: &'static str,
-    pub with_entry: Text<1>,
-    pub without_entry: Text<1>,
-    pub rest: &'static str,
-    /// Those who will be healed for good.
-    pub core: &'static str,
-    /// A name that the scenario gave.
-    pub named: Text<1>,
-}
+use crate::t;
 
 /// What the reader did in the future of the playhead.
 pub fn your_action(action: &Action) -> String {
-    planned().yours.with([&said(action)])
+    t!("planned-yours", description = said(action))
 }
 
 /// A line of the scenario; what it tells the reader is `told` in their language.
 pub fn planned_step(step: &Step, told: impl Fn(&str) -> std::sync::Arc<str>) -> String {
-    let words = planned();
     match &step.order {
         Order::Act(action) => {
             let said = said(action);
             // A time stands before the line.
             if matches!(step.when, When::At(_)) {
-                return words.scenario.with([&said]);
+                return t!("planned-scenario", description = said);
             }
             let (line, what) = (step.to_string(), action.to_string());
             let when = line.strip_suffix(&what).unwrap_or_default().trim();
-            words.scenario_when.with([&when, &said])
+            t!("planned-scenario-when", trigger = when, description = said)
         }
-        Order::Say { text, .. } | Order::Remember(text) => words.scenario_says.with([&told(text)]),
-        Order::Ask(question) => words.scenario_asks.with([&told(&question.text)]),
-        Order::Invite(_) | Order::Name { .. } => words.scenario_line.with([step]),
+        Order::Say { text, .. } | Order::Remember(text) => {
+            t!("planned-scenario-says", text = told(text))
+        }
+        Order::Ask(question) => t!("planned-scenario-asks", text = told(&question.text)),
+        Order::Invite(_) | Order::Name { .. } => t!("planned-scenario-line", step),
     }
 }
 
 fn said(action: &Action) -> String {
     let [mut first, second] = meant(action).map(|who| who.map_or(String::new(), whom));
     if *action == Action::Settle {
-        planned().core.clone_into(&mut first);
+        t!("planned-core").clone_into(&mut first);
     }
     let sides: Vec<String> = match action {
         Action::Partition(sides) => sides.iter().map(|side| all_of(side)).collect(),
@@ -94,29 +59,28 @@ fn all_of(side: &[Selector]) -> String {
 
 /// Whom a selector means, in words.
 fn whom(who: &Selector) -> String {
-    let words = planned();
     let name = match who {
-        Selector::Server(id) => return events().one_server.with([id]),
-        Selector::With(index) => return words.with_entry.with([index]),
-        Selector::Without(index) => return words.without_entry.with([index]),
-        Selector::Named(name) => return words.named.with([name]),
+        Selector::Server(id) => return t!("event-one-server", server = id),
+        Selector::With(index) => return t!("planned-with-entry", index),
+        Selector::Without(index) => return t!("planned-without-entry", index),
+        Selector::Named(name) => return t!("planned-named", name),
         Selector::Several(all) => return all_of(all),
-        Selector::All => actions().all_servers,
-        Selector::Leader => words.leader,
-        Selector::Follower => words.follower,
-        Selector::Followers => words.followers,
-        Selector::Down => words.down,
-        Selector::Up => words.up,
-        Selector::Paused => words.paused,
-        Selector::Candidates => words.candidates,
-        Selector::Voters => words.voters,
-        Selector::Learners => words.learners,
-        Selector::Witnesses => words.witnesses,
-        Selector::Majority => words.majority,
-        Selector::Minority => words.minority,
-        Selector::Newest => words.newest,
-        Selector::Oldest => words.oldest,
-        Selector::Rest => words.rest,
+        Selector::All => t!("action-all-servers"),
+        Selector::Leader => t!("planned-leader"),
+        Selector::Follower => t!("planned-follower"),
+        Selector::Followers => t!("planned-followers"),
+        Selector::Down => t!("planned-down"),
+        Selector::Up => t!("planned-up"),
+        Selector::Paused => t!("planned-paused"),
+        Selector::Candidates => t!("planned-candidates"),
+        Selector::Voters => t!("planned-voters"),
+        Selector::Learners => t!("planned-learners"),
+        Selector::Witnesses => t!("planned-witnesses"),
+        Selector::Majority => t!("planned-majority"),
+        Selector::Minority => t!("planned-minority"),
+        Selector::Newest => t!("planned-newest"),
+        Selector::Oldest => t!("planned-oldest"),
+        Selector::Rest => t!("planned-rest"),
     };
     name.to_owned()
 }
@@ -147,9 +111,10 @@ mod tests {
     #[test]
     fn whom_it_will_meet_is_said_in_words() {
         let says = |text: &str| {
-            planned()
-                .scenario
-                .with([&said(&parse_action(text).unwrap())])
+            t!(
+                "planned-scenario",
+                description = said(&parse_action(text).unwrap())
+            )
         };
         for (text, english, german) in [
             (

@@ -2,7 +2,7 @@
 
 use raftworks_sim::Property;
 
-use super::properties;
+use crate::t;
 
 /// What a property says.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -12,39 +12,42 @@ pub struct PropertyText {
     pub also: &'static str,
 }
 
-/// The words of a property: its sentence, and what people type to find it.
-pub(super) const fn property(meaning: &'static str, also: &'static str) -> PropertyText {
-    PropertyText { meaning, also }
+/// Looks up a [`PropertyText`] by message id.
+macro_rules! property_text {
+    ($id:literal) => {
+        PropertyText {
+            meaning: t!($id),
+            also: t!(concat!($id, ".also")),
+        }
+    };
 }
-
-texts_of! { Properties(PropertyText) for Property {
-    election_safety: Property::ElectionSafety,
-    one_vote_per_term: Property::OneVotePerTerm,
-    vote_durable: Property::VoteDurable,
-    up_to_date_vote: Property::UpToDateVote,
-    leadership_quorum: Property::LeadershipQuorum,
-    term_monotonicity: Property::TermMonotonicity,
-    leader_append_only: Property::LeaderAppendOnly,
-    log_matching: Property::LogMatching,
-    commit_justified: Property::CommitJustified,
-    commit_consistent: Property::CommitConsistent,
-    leader_completeness: Property::LeaderCompleteness,
-    no_committed_truncation: Property::NoCommittedTruncation,
-    state_machine_safety: Property::StateMachineSafety,
-    index_order: Property::IndexOrder,
-    ack_truthful: Property::AckTruthful,
-    match_truthful: Property::MatchTruthful,
-    appends_from_leaders: Property::AppendsFromLeaders,
-    configuration_rules: Property::ConfigurationRules,
-    overlap_hazard: Property::OverlapHazard,
-    snapshot_consistency: Property::SnapshotConsistency,
-    exactly_once: Property::ExactlyOnce,
-    real_time_order: Property::RealTimeOrder,
-    linearizability: Property::Linearizability,
-    runs_on: Property::RunsOn,
-} }
 
 /// What a property says.
 pub fn property_text(property: Property) -> PropertyText {
-    properties().of(property)
+    match property {
+        Property::ElectionSafety => property_text!("property-election-safety"),
+        Property::OneVotePerTerm => property_text!("property-one-vote-per-term"),
+        Property::VoteDurable => property_text!("property-vote-durable"),
+        Property::UpToDateVote => property_text!("property-up-to-date-vote"),
+        Property::LeadershipQuorum => property_text!("property-leadership-quorum"),
+        Property::TermMonotonicity => property_text!("property-term-monotonicity"),
+        Property::LeaderAppendOnly => property_text!("property-leader-append-only"),
+        Property::LogMatching => property_text!("property-log-matching"),
+        Property::CommitJustified => property_text!("property-commit-justified"),
+        Property::CommitConsistent => property_text!("property-commit-consistent"),
+        Property::LeaderCompleteness => property_text!("property-leader-completeness"),
+        Property::NoCommittedTruncation => property_text!("property-no-committed-truncation"),
+        Property::StateMachineSafety => property_text!("property-state-machine-safety"),
+        Property::IndexOrder => property_text!("property-index-order"),
+        Property::AckTruthful => property_text!("property-ack-truthful"),
+        Property::MatchTruthful => property_text!("property-match-truthful"),
+        Property::AppendsFromLeaders => property_text!("property-appends-from-leaders"),
+        Property::ConfigurationRules => property_text!("property-configuration-rules"),
+        Property::OverlapHazard => property_text!("property-overlap-hazard"),
+        Property::SnapshotConsistency => property_text!("property-snapshot-consistency"),
+        Property::ExactlyOnce => property_text!("property-exactly-once"),
+        Property::RealTimeOrder => property_text!("property-real-time-order"),
+        Property::Linearizability => property_text!("property-linearizability"),
+        Property::RunsOn => property_text!("property-runs-on"),
+    }
 }

@@ -2,17 +2,6 @@
 
 use std::fmt::{Display, Write};
 
-/// What happened.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Sentence {
-    /// One plain sentence.
-    pub text: String,
-    /// The paper's words for it.
-    pub paper: &'static str,
-    /// Where the paper says so.
-    pub section: &'static str,
-}
-
 /// A text with `N` gaps: `{0}`, `{1}` and so on, in any order. One that lacks a gap,
 /// or has another, does not compile: every language says all of it.
 #[derive(Clone, Copy, Debug)]
@@ -28,38 +17,6 @@ impl<const N: usize> Text<N> {
     /// The text with its gaps filled.
     pub fn with(&self, values: [&dyn Display; N]) -> String {
         fill(self.0, &values)
-    }
-}
-
-/// A sentence with `N` gaps, the paper's words for it, and where the paper says so.
-#[derive(Debug)]
-pub struct Line<const N: usize> {
-    text: Text<N>,
-    paper: &'static str,
-    section: &'static str,
-}
-
-/// A sentence with gaps.
-pub(super) const fn line<const N: usize>(
-    sentence: &'static str,
-    paper: &'static str,
-    section: &'static str,
-) -> Line<N> {
-    Line {
-        text: text(sentence),
-        paper,
-        section,
-    }
-}
-
-impl<const N: usize> Line<N> {
-    /// The sentence with its gaps filled.
-    pub fn with(&self, values: [&dyn Display; N]) -> Sentence {
-        Sentence {
-            text: self.text.with(values),
-            paper: self.paper,
-            section: self.section,
-        }
     }
 }
 

@@ -5,186 +5,148 @@ use raftworks_sim::{Changed, Outcome, ServerId, Told};
 
 use crate::verdicts::{Heard, KeyOrder, Linear, Recovery, RecoveryEnd, Refined};
 
-use super::text::Text;
-use super::{missing, servers, span, time, verdicts};
-
-/// The texts of this file.
-pub struct Verdicts {
-    pub title: &'static str,
-    pub linearizability: &'static str,
-    pub recovery: &'static str,
-    pub recovery_hint: &'static str,
-    pub settle: &'static str,
-    pub refinement: &'static str,
-    pub refine: &'static str,
-    pub refine_hint: &'static str,
-    pub coverage: &'static str,
-    pub coverage_hint: &'static str,
-    pub never: Text<1>,
-    pub done: &'static str,
-    pub nothing: &'static str,
-    pub not_set: Text<1>,
-    pub done_long_ago: &'static str,
-    pub by_log: Text<1>,
-    pub by_search: Text<1>,
-    pub not_linear: &'static str,
-    pub unknown_linear: &'static str,
-    pub asked: Text<2>,
-    pub answered: Text<3>,
-    pub unanswered: Text<2>,
-    pub order: Text<3>,
-    pub stuck: Text<2>,
-    pub stuck_by: Text<3>,
-    pub recovered: Text<1>,
-    pub missing: Text<2>,
-    pub not_promised: Text<1>,
-    pub no_core: &'static str,
-    pub unknown_recovery: Text<1>,
-    pub demands: Demands,
-    pub met: Text<2>,
-    pub late: Text<1>,
-    pub compared_so_far: Text<2>,
-    pub compared: Text<1>,
-    pub departs: Text<1>,
-    /// What the server did; the simulator says it itself in English.
-    pub changed: fn(Changed) -> String,
-    pub departure: Text<2>,
-    pub event: Text<1>,
-    pub exercised_messages: &'static str,
-    pub exercised_decisions: &'static str,
-    pub exercised_roles: &'static str,
-    pub exercised_actions: &'static str,
-    pub exercised_events: &'static str,
-    pub exercised_effects: &'static str,
-    pub exercised_properties: &'static str,
-    pub exercised_dangers: &'static str,
-    pub exercised: Text<3>,
-}
+use super::{missing, servers};
+use crate::i18n::{span, time};
+use crate::t;
 
 /// What came to an operation, as its client was told.
 pub fn outcome(outcome: &Outcome) -> String {
-    let words = verdicts();
     let or_nothing = |value: &Option<std::sync::Arc<str>>| match value {
         Some(value) => value.to_string(),
-        None => words.nothing.to_owned(),
+        None => t!("verdict-nothing").to_owned(),
     };
     match outcome {
-        Outcome::Done => words.done.to_owned(),
+        Outcome::Done => t!("verdict-done").to_owned(),
         Outcome::Value { value } => or_nothing(value),
-        Outcome::Unequal { current } => words.not_set.with([&or_nothing(current)]),
-        Outcome::Forgotten => words.done_long_ago.to_owned(),
+        Outcome::Unequal { current } => t!("verdict-not-set", value = or_nothing(current)),
+        Outcome::Forgotten => t!("verdict-done-long-ago").to_owned(),
     }
 }
 
 /// Whether clients could tell that something is wrong.
 pub fn linear(view: &Linear) -> String {
-    let words = verdicts();
     match view.told {
-        Told::Linearizable if view.keys.is_empty() => words.by_log.with([&view.operations]),
-        Told::Linearizable => words.by_search.with([&view.operations]),
-        Told::NotLinearizable => words.not_linear.to_owned(),
-        Told::Unknown => words.unknown_linear.to_owned(),
+        Told::Linearizable if view.keys.is_empty() => {
+            t!("verdict-by-log", operations = view.operations)
+        }
+        Told::Linearizable => t!("verdict-by-search", operations = view.operations),
+        Told::NotLinearizable => t!("verdict-not-linear").to_owned(),
+        Told::Unknown => t!("verdict-unknown-linear").to_owned(),
     }
 }
 
 /// An operation, as its client would tell it.
 fn heard(operation: &Heard) -> String {
-    let (words, client, invocation) = (verdicts(), &operation.client, &operation.invocation);
+    let (client, invocation) = (&operation.client, &operation.invocation);
     match &operation.answer {
-        Some(answer) if answer == words.done => words.asked.with([client, invocation]),
-        Some(answer) => words.answered.with([client, invocation, answer]),
-        None => words.unanswered.with([client, invocation]),
+        Some(answer) if answer == t!("verdict-done") => t!("verdict-asked", client, invocation),
+        Some(answer) => t!("verdict-answered", client, invocation, answer),
+        None => t!("verdict-unanswered", client, invocation),
     }
 }
 
 /// What a search found about a key.
 pub fn key_order(view: &KeyOrder) -> String {
-    let words = verdicts();
     let order: Vec<String> = view.order.iter().map(heard).collect();
     let dots = if view.before > 0 { "… " } else { "" };
-    let tried = words.order.with([
-        &view.key,
-        &view.steps,
-        &format!("{dots}{}", order.join("; ")),
-    ]);
+    let tried = t!(
+        "verdict-order",
+        key = view.key,
+        steps = view.steps,
+        order = format!("{dots}{}", order.join("; "))
+    );
     let Some(stuck) = &view.stuck else {
         return tried;
     };
     let (what, when) = (heard(stuck), time(stuck.from_us));
     tried
         + &match &view.conflict {
-            Some(conflict) => words.stuck_by.with([&what, &when, &heard(conflict)]),
-            None => words.stuck.with([&what, &when]),
+            Some(conflict) => t!(
+                "verdict-stuck-by",
+                operation = what,
+                time = when,
+                conflict = heard(conflict)
+            ),
+            None => t!("verdict-stuck", operation = what, time = when),
         }
 }
 
 /// Whether a healed core recovered.
 pub fn recovery(view: &Recovery) -> String {
-    let (words, core) = (verdicts(), servers(&view.core));
+    let core = servers(&view.core);
     match &view.end {
-        RecoveryEnd::Recovered => words.recovered.with([&core]),
-        RecoveryEnd::Missing(what) => words.missing.with([&core, &missing(what)]),
-        RecoveryEnd::NotPromised => words.not_promised.with([&core]),
-        RecoveryEnd::NoCore => words.no_core.to_owned(),
-        RecoveryEnd::Unknown => words.unknown_recovery.with([&core]),
+        RecoveryEnd::Recovered => t!("verdict-recovered", core),
+        RecoveryEnd::Missing(what) => t!("verdict-missing", core, missing = missing(what)),
+        RecoveryEnd::NotPromised => t!("verdict-not-promised", core),
+        RecoveryEnd::NoCore => t!("verdict-no-core").to_owned(),
+        RecoveryEnd::Unknown => t!("verdict-unknown-recovery", core),
     }
 }
 
-texts_of! { Demands(&'static str) for Demand {
-    leader: Demand::Leader,
-    stable_leader: Demand::StableLeader,
-    answers: Demand::Answers,
-    convergence: Demand::Convergence,
-    leaves_joint: Demand::LeavesJoint,
-} }
-
 /// What is demanded of a healed core.
 pub fn demand(demand: Demand) -> &'static str {
-    verdicts().demands.of(demand)
+    match demand {
+        Demand::Leader => t!("verdict-liveness-leader"),
+        Demand::StableLeader => t!("verdict-liveness-stable-leader"),
+        Demand::Answers => t!("verdict-liveness-answers"),
+        Demand::Convergence => t!("verdict-liveness-convergence"),
+        Demand::LeavesJoint => t!("verdict-liveness-leaves-joint"),
+    }
 }
 
 /// When a demand was met, and by when it had to be.
 pub fn demanded(bound_us: u64, took_us: Option<u64>) -> String {
     match took_us {
-        Some(took) => verdicts().met.with([&span(took), &span(bound_us)]),
-        None => verdicts().late.with([&span(bound_us)]),
+        Some(took) => t!("verdict-met", duration = span(took), bound = span(bound_us)),
+        None => t!("verdict-late", duration = span(bound_us)),
     }
 }
 
 /// How far the comparison is, and what it found.
 pub fn refined(view: &Refined) -> String {
-    let words = verdicts();
     match view.departures.len() {
-        0 if view.events < view.of => words.compared_so_far.with([&view.events, &view.of]),
-        0 => words.compared.with([&view.of]),
-        count => words.departs.with([&count]),
+        0 if view.events < view.of => t!(
+            "verdict-compared-so-far",
+            events = view.events,
+            total = view.of
+        ),
+        0 => t!("verdict-compared", total = view.of),
+        count => t!("verdict-departs", count),
     }
 }
 
 /// A step that the specification does not allow.
 pub fn departure(server: ServerId, what: Changed) -> String {
-    let words = verdicts();
-    words.departure.with([&server, &(words.changed)(what)])
+    let change = match what {
+        Changed::Anything => t!("verdict-changed-anything"),
+        Changed::Restart => t!("verdict-changed-restart"),
+        Changed::Term => t!("verdict-changed-term"),
+        Changed::Vote => t!("verdict-changed-vote"),
+        Changed::Role => t!("verdict-changed-role"),
+        Changed::Log => t!("verdict-changed-log"),
+        Changed::Commit => t!("verdict-changed-commit"),
+        Changed::Applied => t!("verdict-changed-applied"),
+    };
+    t!("verdict-departure", server, change)
 }
 
 /// Goes to an event.
 pub fn to_event(event: u64) -> String {
-    verdicts().event.with([&event])
+    t!("verdict-event", event)
 }
 
 /// How many of all things of a kind a run exercised.
 pub fn exercised(group: &str, seen: usize, all: usize) -> String {
-    let words = verdicts();
     let name = match group {
-        "message" => words.exercised_messages,
-        "decision" => words.exercised_decisions,
-        "role" => words.exercised_roles,
-        "action" => words.exercised_actions,
-        "event" => words.exercised_events,
-        "effect" => words.exercised_effects,
-        "property" => words.exercised_properties,
-        "danger" => words.exercised_dangers,
+        "message" => t!("verdict-exercised-messages"),
+        "decision" => t!("verdict-exercised-decisions"),
+        "role" => t!("verdict-exercised-roles"),
+        "action" => t!("verdict-exercised-actions"),
+        "event" => t!("verdict-exercised-events"),
+        "effect" => t!("verdict-exercised-effects"),
+        "property" => t!("verdict-exercised-properties"),
+        "danger" => t!("verdict-exercised-dangers"),
         other => other,
     };
-    words.exercised.with([&name, &seen, &all])
+    t!("verdict-exercised", name, seen, total = all)
 }

@@ -1,7 +1,7 @@
 //! What the room says and draws at its moments.
 
 use super::*;
-use crate::words::{Language, choose};
+use crate::i18n::{self, Language, set_language};
 
 fn outcome(app: App) -> Outcome {
     let scenario = app.scenario().unwrap();
@@ -50,14 +50,10 @@ fn an_account_is_told_step_by_step() {
 fn each_application_ends_with_its_lesson_in_every_language() {
     for app in ORDER {
         let outcome = outcome(app);
-        let lessons = words::LANGUAGES.map(|language| {
-            if language == Language::German {
-                words::choose_with(language, words::german());
-            } else {
-                choose(language);
-            }
+        let lessons = i18n::LANGUAGES.map(|language| {
+            set_language(language);
             let view = at(&outcome, 9_900);
-            choose(Language::English);
+            set_language(Language::English);
             assert!(view.is_over, "{app:?}");
             let is_right = view.worlds[1].sides.iter().flatten().all(|it| !it.is_bad);
             assert_eq!(

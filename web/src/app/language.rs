@@ -7,12 +7,13 @@ use form_urlencoded::{Serializer, parse};
 use super::Mode;
 use crate::browser;
 use crate::player::Player;
+use raftworks_view::i18n::{self, Language};
 use raftworks_view::link::{LANGUAGE, language as asked_for};
-use raftworks_view::words::{self, Language};
+use raftworks_view::t;
 
 /// The language to begin with: of the address, or of what the browser prefers.
 pub(crate) fn first(query: &str, preferred: &[String]) -> Language {
-    let of_browser = || preferred.iter().find_map(|code| Language::of(code));
+    let of_browser = || preferred.iter().find_map(|code| Language::from_tag(code));
     asked_for(query).or_else(of_browser).unwrap_or_default()
 }
 
@@ -58,19 +59,18 @@ async fn switch(mode: Mode, player: &Player, language: Language) {
 
 /// Tells the document, and the guard, which outlives this instance.
 fn announce(mode: Mode) {
-    let page = words::page();
     let title = match mode {
-        Mode::Page => page.document,
-        Mode::Embed => page.embed,
+        Mode::Page => t!("page-document"),
+        Mode::Embed => t!("page-embed"),
     };
-    browser::set_language(words::language().code(), title);
+    browser::set_language(i18n::language().code(), title);
     browser::teach_guard(&[
-        page.guard_head,
-        page.guard_what,
-        page.guard_link_leads,
-        page.guard_link,
-        page.guard_go_on,
-        page.guard_start_over,
+        t!("page-guard-head"),
+        t!("page-guard-what"),
+        t!("page-guard-link-leads"),
+        t!("page-guard-link"),
+        t!("page-guard-continue"),
+        t!("page-guard-start-over"),
     ]);
 }
 
@@ -78,20 +78,19 @@ fn announce(mode: Mode) {
 #[cfg_attr(not(feature = "split"), expect(clippy::unused_async))]
 async fn choose(language: Language) -> Option<()> {
     #[cfg(feature = "split")]
-    match language {
-        Language::English => words::choose(Language::English),
-        Language::German => words::choose_with(language, fetch_german().await.ok()?),
+    if language != Language::English {
+        fetch_translations().await.ok()?;
     }
-    #[cfg(not(feature = "split"))]
-    words::choose(language);
+    i18n::set_language(language);
     Some(())
 }
 
-/// Where the program is cut: German is a download of its own.
+/// Split point: the catalogs of all languages but English are a separate download.
 #[cfg(feature = "split")]
-#[wasm_split_helpers::wasm_split(german, fallible)]
-fn fetch_german() -> Result<&'static words::Words, wasm_split_helpers::SplitLoaderError> {
-    Ok(words::german())
+#[wasm_split_helpers::wasm_split(translations, fallible)]
+fn fetch_translations() -> Result<(), wasm_split_helpers::SplitLoaderError> {
+    i18n::load_translations();
+    Ok(())
 }
 
 #[cfg(test)]

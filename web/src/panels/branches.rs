@@ -9,6 +9,7 @@ use crate::player::{Pace, Player};
 use crate::ui::{Ui, button, use_view};
 use raftworks_view::compare::{BranchView, branches};
 use raftworks_view::page::{Change, Projection};
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// The menu.
@@ -23,25 +24,25 @@ pub(crate) fn Branches(ui: &Ui) -> Html {
     }
     let current = list.iter().find(|branch| branch.current);
     let name = current
-        .map_or(words::branches().original, |branch| &branch.name)
+        .map_or(t!("branch-original"), |branch| &branch.name)
         .to_owned();
     html! {
         <details class="menu branches" data-part="branches">
-            <summary data-action="branches" title={words::branches().title}>
+            <summary data-action="branches" title={t!("branch-title")}>
                 <span class="clipped">{ words::branch_count(&name, list.len()) }</span>
             </summary>
             <div class="menu-body branch-list">
-                <h2>{ words::branches().title }</h2>
+                <h2>{ t!("branch-title") }</h2>
                 <ul>{ for list.iter().map(|branch| one(player, branch, list.len())) }</ul>
-                <p class="quiet">{ words::branches().hint }</p>
-                <button type="button" class="plain" data-does="compare" onclick={ui.change(Change::Projection(Projection::Compare))}>{ words::branches().compare }</button>
+                <p class="quiet">{ t!("branch-hint") }</p>
+                <button type="button" class="plain" data-does="compare" onclick={ui.change(Change::Projection(Projection::Compare))}>{ t!("branch-compare") }</button>
             </div>
         </details>
     }
 }
 
 fn one(player: &Player, branch: &BranchView, count: usize) -> Html {
-    let (id, words) = (branch.id, words::branches());
+    let id = branch.id;
     let field = format!("branch-name-{id}");
     let onchange = {
         let player = player.clone();
@@ -56,9 +57,9 @@ fn one(player: &Player, branch: &BranchView, count: usize) -> Html {
         Callback::from(move |()| act(&player, id))
     };
     let play = if branch.current {
-        words.played
+        t!("branch-played")
     } else {
-        words.play
+        t!("branch-play")
     };
     let left = branch
         .left
@@ -66,12 +67,12 @@ fn one(player: &Player, branch: &BranchView, count: usize) -> Html {
         .map(|(name, at)| words::branch_left(name, *at));
     html! {
         <li key={id} class={classes!("branch", branch.current.then_some("current"), format!("depth-{}", branch.depth.min(4)))}>
-            <label><span class="hidden">{ words::branches().name }</span>
+            <label><span class="hidden">{ t!("branch-name") }</span>
                 <input type="text" value={browser::unless_typed(&field, &branch.name)} id={field} data-branch={id.to_string()} {onchange} maxlength="40" spellcheck="false" /></label>
             // The button stays when its branch is played, and keeps the focus.
-            { button(play, &format!("play-branch-{id}"), words.play_title, act(Player::switch_branch)) }
+            { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), act(Player::switch_branch)) }
             if !branch.current {
-                { button("✕", &format!("remove-branch-{id}"), words.forget_title, act(Player::remove_branch)) }
+                { button("✕", &format!("remove-branch-{id}"), t!("branch-forget-title"), act(Player::remove_branch)) }
             }
             if count > 1 {
                 <span class="quiet branch-left">{ left.unwrap_or_default() }</span>

@@ -12,6 +12,8 @@ use crate::ui::{button, use_view};
 use raftworks_view::Selection;
 use raftworks_view::compare::{BranchView, CompareView, branches, compare, variants};
 use raftworks_view::controls::SetupChange;
+use raftworks_view::i18n;
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// Properties of [`Compare`].
@@ -40,15 +42,15 @@ pub(crate) fn Compare(props: &CompareProps) -> Html {
     let other = other.or(others.last().map(|branch| branch.id));
     let current = list.iter().find(|branch| branch.current);
     // What mirrors says its words anew, too.
-    let about = (other, current.map(|b| b.id), list.len(), words::language());
+    let about = (other, current.map(|b| b.id), list.len(), i18n::language());
     let mirror = use_memo(about, |(other, ..)| {
         other.and_then(|other| player.mirror(other))
     });
     use_reflection(player, &mirror);
     let Some(there) = &*mirror else {
         return html! {
-            <section class="compare" data-part="compare" aria-label={words::branches().compare}>
-                <div class="compare-views"><p>{ words::branches().compare_hint }</p></div>
+            <section class="compare" data-part="compare" aria-label={t!("branch-compare")}>
+                <div class="compare-views"><p>{ t!("branch-compare-hint") }</p></div>
                 { variation(player) }
             </section>
         };
@@ -66,7 +68,7 @@ pub(crate) fn Compare(props: &CompareProps) -> Html {
     });
     let name = current.map_or(String::new(), |branch| branch.name.clone());
     html! {
-        <section class="compare" data-part="compare" aria-label={words::branches().compare}>
+        <section class="compare" data-part="compare" aria-label={t!("branch-compare")}>
             <div class="compare-views">
                 <div class="compare-stages">
                     <div class="compare-side" data-part="compare-here">
@@ -74,7 +76,7 @@ pub(crate) fn Compare(props: &CompareProps) -> Html {
                         <Picture player={player.clone()} looks={looks.clone()} select={props.select.clone()} />
                     </div>
                     <div class="compare-side" data-part="compare-there">
-                        <h2><label>{ words::branches().with }<select data-part="compare-with" {onchange}>
+                        <h2><label>{ t!("branch-with") }<select data-part="compare-with" {onchange}>
                             { for others.iter().map(|branch| html! {
                                 <option key={branch.id} value={branch.id.to_string()} selected={other == Some(branch.id)}>{ &branch.name }</option>
                             }) }
@@ -107,8 +109,8 @@ fn use_reflection(player: &Player, mirror: &Rc<Option<Player>>) {
 fn variation(player: &Player) -> Html {
     let settings = player.with(|run, _| variants(run.world().settings()));
     html! {
-        <div class="actions variants" role="group" aria-label={words::branches().variants}>
-            <span class="quiet">{ words::branches().variants }</span>
+        <div class="actions variants" role="group" aria-label={t!("branch-variants")}>
+            <span class="quiet">{ t!("branch-variants") }</span>
             <span class="contents">{ for settings.into_iter().enumerate().map(|(place, setting)| {
                 let player = player.clone();
                 let label = setting.to_string();
@@ -120,7 +122,7 @@ fn variation(player: &Player) -> Html {
                         player.notify(move || words::problem(&error));
                     }
                 });
-                html! { <span key={place}>{ button(&label, &name, words::branches().vary_title, vary) }</span> }
+                html! { <span key={place}>{ button(&label, &name, t!("branch-vary-title"), vary) }</span> }
             }) }</span>
         </div>
     }
@@ -143,7 +145,7 @@ fn Differences(props: &DifferencesProps) -> Html {
         |other, run, _| other.with(|there, _| compare(run, there)),
     );
     let CompareView { first, now } = &*view;
-    let about = (*first, props.other.clone(), words::language());
+    let about = (*first, props.other.clone(), i18n::language());
     let told = use_memo(about, |(first, other, _)| {
         let of = |player: &Player| {
             player.with(|run, _| Some(words::at_event(&run.event_at((*first)?)?)))
@@ -159,26 +161,25 @@ fn Differences(props: &DifferencesProps) -> Html {
             }
         })
     };
-    let words = words::branches();
     let heads = [
-        words.head_now,
-        words.head_field,
-        words.head_here,
-        words.head_there,
+        t!("branch-head-now"),
+        t!("branch-head-field"),
+        t!("branch-head-here"),
+        t!("branch-head-there"),
     ];
     html! {
         <div class="differences" data-part="differences">
             <div>
                 if let Some((here, there)) = &*told {
-                    <p><b>{ words::branches().first_difference }</b>{ " " }{ button(words::branches().go_there, "first-difference", "", go) }</p>
-                    <p>{ words::branches().here }{ here }</p>
-                    <p>{ words::branches().there }{ there }</p>
+                    <p><b>{ t!("branch-first-difference") }</b>{ " " }{ button(t!("branch-go-there"), "first-difference", "", go) }</p>
+                    <p>{ t!("branch-here") }{ here }</p>
+                    <p>{ t!("branch-there") }{ there }</p>
                 } else {
-                    <p class="quiet">{ words::branches().no_difference }</p>
+                    <p class="quiet">{ t!("branch-no-difference") }</p>
                 }
             </div>
             if now.is_empty() {
-                <p class="quiet">{ words::branches().same_now }</p>
+                <p class="quiet">{ t!("branch-same-now") }</p>
             } else {
                 <table>
                     <thead><tr>{ for heads.into_iter().map(|head| html! { <th key={head} scope="col">{ head }</th> }) }</tr></thead>

@@ -4,6 +4,7 @@ use raftworks_view::command::Command;
 use raftworks_view::page::Change;
 use raftworks_view::picture::sketch::{SIZE, sketch};
 use raftworks_view::scenarios::{SHELVES, ScenarioFile, Shelf, chapter, on_shelf};
+use raftworks_view::t;
 use raftworks_view::words;
 use yew::prelude::*;
 
@@ -29,7 +30,7 @@ pub(crate) fn Contents(ui: &Ui) -> Html {
                 { chapter(file.key).and_then(sketch).map(drawn) }
                 <span>{ file.title() }</span>
                 if is_read {
-                    <span class="read">{ icon(Icon::Check) }<span class="hidden">{ words::page().read }</span></span>
+                    <span class="read">{ icon(Icon::Check) }<span class="hidden">{ t!("page-read") }</span></span>
                 }
             </button></li>
         }
@@ -41,7 +42,7 @@ pub(crate) fn Contents(ui: &Ui) -> Html {
                     <h3>{ words::shelf(shelf) }</h3>
                     <ol>{ for on_shelf(shelf).map(entry) }</ol>
                     if shelf == Shelf::Course {
-                        <p class="quiet">{ words::page().easier_first }</p>
+                        <p class="quiet">{ t!("page-easier-first") }</p>
                     }
                 </section>
             }) }

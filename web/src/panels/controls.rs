@@ -9,6 +9,7 @@ use yew::prelude::*;
 use crate::browser::{self, Timer};
 use crate::ui::Ui;
 use raftworks_view::controls::{Choice, Control, Effect, Group, Input, SetupChange, place_among};
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// Keys that follow one another this quickly are one move of a slider.
@@ -270,7 +271,7 @@ fn select(control: &Control, now: &str, choices: &[Choice], act: &Callback<Strin
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
             <select {id} data-setting={control.key.clone()} {onchange}>
                 if !known {
-                    <option value={now.to_owned()} selected=true>{ if now.is_empty() { words::controls().differs } else { now } }</option>
+                    <option value={now.to_owned()} selected=true>{ if now.is_empty() { t!("controls-differs") } else { now } }</option>
                 }
                 { for choices.iter().map(|Choice { value, name, .. }| html! {
                     <option key={value.clone()} value={value.clone()} selected={value == now}>{ name }</option>
@@ -322,7 +323,7 @@ fn slider(
         <div class="dial turn">
             <label for={id.clone()} title={control.title}>{ &control.label }</label>
             <input type="text" id={id.clone()} data-setting={control.key.clone()} value={browser::unless_typed(&id, &value)} size="12"
-                placeholder={words::controls().differs} autocomplete="off" spellcheck="false" {onchange} />
+                placeholder={t!("controls-differs")} autocomplete="off" spellcheck="false" {onchange} />
             <input type="range" data-dial={control.key.clone()} aria-label={control.label.clone()} min="0" max={last.to_string()}
                 step="1" value={shown.to_string()} aria-valuetext={value} {oninput} onchange={onmoved} />
             { consequence(control) }

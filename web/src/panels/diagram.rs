@@ -18,8 +18,10 @@ use crate::player::Player;
 use crate::ui::pointing;
 use raftworks_view::Selection;
 use raftworks_view::diagram::{Kind, lane_of};
+use raftworks_view::i18n::{self, Language};
 use raftworks_view::pointed::Pointed;
-use raftworks_view::words::{self, Language};
+use raftworks_view::t;
+use raftworks_view::words;
 use surface::{Surface, chosen_by};
 
 /// How far from a mark the pointer still means it, in pixels.
@@ -116,7 +118,7 @@ impl Component for Diagram {
             surface,
             grip: None,
             lanes: player.with(|run, _| lanes_of(run)),
-            language: words::language(),
+            language: i18n::language(),
             hovered: None,
             upkeep: Upkeep::begin(player, draw, changed),
         };
@@ -180,7 +182,7 @@ impl Component for Diagram {
             }
             Msg::Changed => {
                 let lanes = player.with(|run, _| lanes_of(run));
-                let language = words::language();
+                let language = i18n::language();
                 render = lanes != self.lanes || language != self.language;
                 self.lanes = lanes;
                 self.language = language;
@@ -196,10 +198,10 @@ impl Component for Diagram {
         let hint = self
             .hovered
             .as_ref()
-            .map_or(words::diagram().hint, |(_, text)| text);
+            .map_or(t!("sequence-hint"), |(_, text)| text);
         let events = ctx.props().player.with(|run, _| run.frontier());
         html! {
-            <section class="diagram" data-part="diagram" aria-label={words::diagram().name}>
+            <section class="diagram" data-part="diagram" aria-label={t!("sequence-name")}>
                 { bar::bar(self, link) }
                 <div class="diagram-body">
                     <div class="lane-names">

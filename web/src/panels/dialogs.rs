@@ -5,6 +5,7 @@ use raftworks_view::command::{Command, always};
 use raftworks_view::escape;
 use raftworks_view::link::{decode, from_start, in_room, lab_query};
 use raftworks_view::page::{Change, Dialog, Room};
+use raftworks_view::t;
 use raftworks_view::words;
 use web_sys::{HtmlDialogElement, HtmlInputElement};
 use yew::prelude::*;
@@ -120,7 +121,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             if shown != Some(Dialog::Find) {
                 <div class="panel-title">
                     <h2>{ title }</h2>
-                    <button type="button" data-action="close-dialog" aria-label={words::page().close} onclick={close.reform(|_: MouseEvent| ())}>{ icon(Icon::Cross) }</button>
+                    <button type="button" data-action="close-dialog" aria-label={t!("page-close")} onclick={close.reform(|_: MouseEvent| ())}>{ icon(Icon::Cross) }</button>
                 </div>
             }
             <div class="dialog-body">{ inside }</div>
@@ -130,12 +131,12 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
 
 fn title(dialog: Dialog) -> &'static str {
     match dialog {
-        Dialog::Find => words::palette().title,
+        Dialog::Find => t!("palette-title"),
         Dialog::Contents => words::contents(),
-        Dialog::Edit => words::editor().title,
-        Dialog::Share => words::page().share_moment,
-        Dialog::Help => words::help().title,
-        Dialog::Traces => words::traces().title,
+        Dialog::Edit => t!("editor-title"),
+        Dialog::Share => t!("page-share-moment"),
+        Dialog::Help => t!("help-title"),
+        Dialog::Traces => t!("trace-title"),
     }
 }
 
@@ -163,10 +164,9 @@ fn Share(ui: &Ui) -> Html {
         let copy = copy.clone();
         use_effect_with((), move |()| copy.emit(()));
     }
-    let words = words::page();
     let said = match *copied {
-        Some(true) => words.copied,
-        Some(false) => words.copy_this,
+        Some(true) => t!("page-copied"),
+        Some(false) => t!("page-copy-this"),
         None => "",
     };
     let select_all = Callback::from(|event: FocusEvent| {
@@ -192,11 +192,11 @@ fn Share(ui: &Ui) -> Html {
     html! {
         <div class="share-form">
             <p aria-live="polite" data-part="copied">{ said }</p>
-            { snippet(words.link, "link", (*link).clone()) }
-            <div class="actions">{ button(words.copy_link, "copy-link", "", copy) }</div>
-            { snippet(words.link_from_start, "link-from-start", from_start) }
-            { snippet(words.for_your_page, "embed-code", element) }
-            { snippet(words.without_script, "frame-code", frame) }
+            { snippet(t!("page-link"), "link", (*link).clone()) }
+            <div class="actions">{ button(t!("page-copy-link"), "copy-link", "", copy) }</div>
+            { snippet(t!("page-link-from-start"), "link-from-start", from_start) }
+            { snippet(t!("page-for-your-page"), "embed-code", element) }
+            { snippet(t!("page-without-script"), "frame-code", frame) }
         </div>
     }
 }
@@ -207,7 +207,7 @@ fn help() -> Html {
     let keys = offers.iter().filter(|offer| !offer.key.is_empty());
     html! {
         <div class="help">
-            <h3>{ words::help().keys_title }</h3>
+            <h3>{ t!("help-keys-title") }</h3>
             <dl class="keys">
                 { for keys.map(|offer| html! {
                     <div key={offer.key}><dt><kbd>{ offer.key }</kbd></dt><dd>{ &offer.name }</dd></div>

@@ -18,6 +18,7 @@ use crate::player::Player;
 use crate::ui::{button, button_if};
 use raftworks_view::editor::{EditorView, editor, offered, place_of, rest_of};
 use raftworks_view::page::Dialog;
+use raftworks_view::t;
 use raftworks_view::trial::{Tried, trial};
 use raftworks_view::words;
 
@@ -196,8 +197,8 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
     let onkeydown = use_keys(&field, &run);
     html! {
         <div class="editor">
-            <p class="quiet">{ words::editor().hint }{ " " }
-                { for words::editor().help.into_iter().map(|(page, text)| html! {
+            <p class="quiet">{ t!("editor-hint") }{ " " }
+                { for words::editor_help().into_iter().map(|(page, text)| html! {
                     <><a href={page} target="_blank" rel="noopener">{ text }</a>{ " " }</>
                 }) }</p>
             <div class="editor-box">
@@ -205,7 +206,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                     <pre class="editor-numbers" aria-hidden="true">{ for pieces(&view.numbers) }</pre>
                     <pre class="editor-marks" aria-hidden="true">{ for pieces(&view.pieces) }</pre>
                     <textarea ref={field.area.clone()} data-part="scenario-text" spellcheck="false" autocomplete="off"
-                        autofocus={!browser::is_touched()} autocapitalize="off" wrap="off" aria-label={words::editor().field} aria-describedby="editor-said"
+                        autofocus={!browser::is_touched()} autocapitalize="off" wrap="off" aria-label={t!("editor-field")} aria-describedby="editor-said"
                         {oninput} {onkeydown} onkeyup={look.reform(|_: KeyboardEvent| ())} onclick={look.reform(|_: MouseEvent| ())} />
                 </div>
             </div>
@@ -279,9 +280,9 @@ fn offers(field: &Field) -> Html {
     let (text, cursor) = &*field.typed;
     let offered = offered(text, *cursor);
     html! {
-        <div class="offers" role="group" aria-label={words::editor().may_follow} data-part="offers">
+        <div class="offers" role="group" aria-label={t!("editor-may-follow")} data-part="offers">
             if offered.words.is_empty() {
-                <span class="quiet">{ words::editor().nothing_follows }</span>
+                <span class="quiet">{ t!("editor-nothing-follows") }</span>
             }
             { for offered.words.into_iter().map(|word| {
                 let field = field.clone();
@@ -299,7 +300,7 @@ fn errors(field: &Field, view: &EditorView) -> Html {
     html! {
         <ul class="editor-errors" data-part="editor-errors">
             if count == 0 {
-                <li class="holds">{ "\u{2713} " }{ words::editor().reads_well }</li>
+                <li class="holds">{ "\u{2713} " }{ t!("editor-no-errors") }</li>
             }
             { for view.errors.iter().take(MAX_LISTED).map(|error| {
                 let field = field.clone();
@@ -315,7 +316,6 @@ fn errors(field: &Field, view: &EditorView) -> Html {
 }
 
 fn actions(field: &Field, view: &EditorView, run: Callback<()>) -> Html {
-    let words = words::editor();
     let tidy = {
         let field = field.clone();
         Callback::from(move |()| match format(&field.text()) {
@@ -338,11 +338,11 @@ fn actions(field: &Field, view: &EditorView, run: Callback<()>) -> Html {
     };
     html! {
         <div class="actions">
-            { button(words.run, "run-text", words.run_title, run) }
-            { button_if(view.errors.is_empty(), words.format, "format-text", words.format_title, tidy) }
-            { button_if(view.errors.is_empty(), words.attempt, "try-text", words.attempt_title, attempt) }
-            { button(words.save, "save-text", words.save_title, save) }
-            <label class="button file"><span>{ words.load }</span>
+            { button(t!("editor-run"), "run-text", t!("editor-run-title"), run) }
+            { button_if(view.errors.is_empty(), t!("editor-format"), "format-text", t!("editor-format-title"), tidy) }
+            { button_if(view.errors.is_empty(), t!("editor-attempt"), "try-text", t!("editor-attempt-title"), attempt) }
+            { button(t!("editor-save"), "save-text", t!("editor-save-title"), save) }
+            <label class="button file"><span>{ t!("editor-load") }</span>
                 <input type="file" class="hidden" accept=".raft,text/plain" onchange={load(field)} /></label>
         </div>
     }
@@ -350,7 +350,7 @@ fn actions(field: &Field, view: &EditorView, run: Callback<()>) -> Html {
 
 /// The run that is played, as a text to go on with and as a test.
 fn what_was_done(field: &Field, props: &EditorProps) -> Html {
-    let (words, player) = (words::editor(), &props.player);
+    let player = &props.player;
     let as_text = {
         let (field, player) = (field.clone(), player.clone());
         Callback::from(move |()| {
@@ -375,11 +375,11 @@ fn what_was_done(field: &Field, props: &EditorProps) -> Html {
     };
     html! {
         <div class="actions">
-            <span class="quiet">{ words.my_run }</span>
-            { button(words.as_scenario, "run-as-text", words.as_scenario_title, as_text) }
-            { button(words.as_test, "run-as-test", words.as_test_title, as_rust) }
-            { button(words.as_trace, "run-as-trace", words::traces().save_title, as_trace) }
-            { button(words.open_trace, "traces", words.open_trace_title, open_trace) }
+            <span class="quiet">{ t!("editor-my-run") }</span>
+            { button(t!("editor-as-scenario"), "run-as-text", t!("editor-as-scenario-title"), as_text) }
+            { button(t!("editor-as-test"), "run-as-test", t!("editor-as-test-title"), as_rust) }
+            { button(t!("editor-as-trace"), "run-as-trace", t!("trace-save-title"), as_trace) }
+            { button(t!("editor-open-trace"), "traces", t!("editor-open-trace-title"), open_trace) }
         </div>
     }
 }
@@ -411,5 +411,5 @@ async fn read_file(file: &web_sys::File) -> Result<String, String> {
     }
     let text = wasm_bindgen_futures::JsFuture::from(file.unchecked_ref::<web_sys::Blob>().text());
     let text = text.await.ok().and_then(|text| text.as_string());
-    text.ok_or_else(|| words::editor().file_unreadable.to_owned())
+    text.ok_or_else(|| t!("editor-file-unreadable").to_owned())
 }

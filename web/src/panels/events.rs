@@ -17,6 +17,7 @@ use raftworks_view::events::{EventRow, EventsView, Sentences, events};
 use raftworks_view::query::{
     KEYS, Key, QueryError, classes, complete, decisions, reasons, value_of, with_value,
 };
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// The height of a row, as the style sheet has it: two lines, or a finger.
@@ -72,15 +73,15 @@ pub(crate) fn Events(props: &SelectingProps) -> Html {
     let chosen = cursor.or(view.current);
     let id = chosen.map(|row| format!("event-row-{row}"));
     html! {
-        <section class="panel events" data-part="events" aria-label={words::panels().events}>
+        <section class="panel events" data-part="events" aria-label={t!("panel-events")}>
             <Line player={player.clone()} />
-            <div class="rows" ref={list.place.clone()} role="listbox" tabindex="0" aria-label={words::panels().events}
+            <div class="rows" ref={list.place.clone()} role="listbox" tabindex="0" aria-label={t!("panel-events")}
                 aria-activedescendant={id} onscroll={list.onscroll(view.total)} {onkeydown}>
                 { list.scrolled(view.rows.iter().map(|row| draw(&go, row, *cursor)).collect()) }
             </div>
             <div class="panel-foot">
-                <span class="quiet">{ words::panels().events_hint }</span>
-                { button_if(list.first.is_some(), words::panels().follow, "events-follow", words::panels().follow_title, {
+                <span class="quiet">{ t!("panel-events-hint") }</span>
+                { button_if(list.first.is_some(), t!("panel-follow"), "events-follow", t!("panel-follow-title"), {
                     let (first, cursor) = (list.first.clone(), cursor.clone());
                     Callback::from(move |()| { first.set(None); cursor.set(None); })
                 }) }
@@ -190,7 +191,7 @@ fn Line(props: &PanelProps) -> Html {
     html! {
         <div class="search">
             <div class="search-row">
-                <input ref={field.clone()} type="text" data-part="search" aria-label={words::panels().search} placeholder={words::panels().search_hint}
+                <input ref={field.clone()} type="text" data-part="search" aria-label={t!("panel-search")} placeholder={t!("panel-search-hint")}
                     aria-invalid={view.error.is_some().to_string()} aria-describedby="search-status" role="combobox" aria-expanded={(*focused && !lines.is_empty()).to_string()} aria-controls="search-offers"
                     aria-activedescendant={chosen.map(|place| format!("offer-{place}"))}
                     autocomplete="off" autocapitalize="off" spellcheck="false" value={view.line.to_string()}
@@ -198,8 +199,8 @@ fn Line(props: &PanelProps) -> Html {
                 { form(&view, &write, player) }
                 { searches(&write) }
                 <div class="joined">
-                    { button_if(view.active, "‹", "match-previous", words::panels().previous_match, act(Player::previous_match)) }
-                    { button_if(view.active, "›", "match-next", words::panels().next_match, act(Player::next_match)) }
+                    { button_if(view.active, "‹", "match-previous", t!("panel-previous-match"), act(Player::previous_match)) }
+                    { button_if(view.active, "›", "match-next", t!("panel-next-match"), act(Player::next_match)) }
                 </div>
             </div>
             <div class="search-status" id="search-status">
@@ -210,7 +211,7 @@ fn Line(props: &PanelProps) -> Html {
                 }
                 { stop_or_go_on(&view, player) }
             </div>
-            <p class="quiet" role="status" data-part="nothing-found">{ if is_in_vain(&view) { words::panels().nothing_found } else { "" } }</p>
+            <p class="quiet" role="status" data-part="nothing-found">{ if is_in_vain(&view) { t!("panel-nothing-found") } else { "" } }</p>
         </div>
     }
 }
@@ -247,14 +248,23 @@ fn stop_or_go_on(view: &SearchView, player: &Player) -> Html {
     if !view.active || view.percent >= 100 {
         return Html::default();
     }
-    let words = words::panels();
     let player = player.clone();
     if view.goes_on {
         let stop = Callback::from(move |()| player.stop_search());
-        button(words.stop, "search-stop", words.stop_title, stop)
+        button(
+            t!("panel-stop"),
+            "search-stop",
+            t!("panel-stop-title"),
+            stop,
+        )
     } else {
         let go_on = Callback::from(move |()| player.resume_search());
-        button(words.go_on, "search-go-on", words.stop_title, go_on)
+        button(
+            t!("panel-continue"),
+            "search-go-on",
+            t!("panel-stop-title"),
+            go_on,
+        )
     }
 }
 
@@ -268,7 +278,7 @@ fn status(view: &SearchView) -> String {
     match &view.error {
         Some(error) => words::query_error(error),
         None if view.active => words::found_events(view.found, view.percent),
-        None => words::panels().all_events.to_owned(),
+        None => t!("panel-all-events").to_owned(),
     }
 }
 
@@ -302,7 +312,7 @@ fn offers(lines: Vec<(String, String)>, write: &Callback<String>, chosen: Option
         }
     };
     html! {
-        <div class="offers" id="search-offers" data-part="search-offers" role="listbox" aria-label={words::panels().search_offers}>
+        <div class="offers" id="search-offers" data-part="search-offers" role="listbox" aria-label={t!("panel-search-offers")}>
             { for lines.into_iter().enumerate().map(offer) }
         </div>
     }
@@ -312,7 +322,7 @@ fn offers(lines: Vec<(String, String)>, write: &Callback<String>, chosen: Option
 fn searches(write: &Callback<String>) -> Html {
     html! {
         <details class="menu">
-            <summary class="button" data-action="searches" title={words::panels().examples_title}>{ words::panels().examples }</summary>
+            <summary class="button" data-action="searches" title={t!("panel-examples-title")}>{ t!("panel-examples") }</summary>
             <div class="menu-body wide">
                 { for words::searches().into_iter().map(|(line, title)| html! {
                     <button type="button" key={line} class="bare search-example" data-search={line}
@@ -320,7 +330,7 @@ fn searches(write: &Callback<String>) -> Html {
                         <b>{ title }</b><br /><code>{ line }</code>
                     </button>
                 }) }
-                <p class="quiet">{ words::panels().search_help }{ " " }<a href="book/event-filter.html" target="_blank" rel="noopener">{ words::panels().all_conditions }</a></p>
+                <p class="quiet">{ t!("panel-search-help") }{ " " }<a href="book/event-filter.html" target="_blank" rel="noopener">{ t!("panel-all-conditions") }</a></p>
             </div>
         </details>
     }
@@ -354,7 +364,7 @@ fn form(view: &SearchView, write: &Callback<String>, player: &Player) -> Html {
     };
     html! {
         <details class="menu">
-            <summary class="button" data-action="search-form" title={words::panels().filter_title}>{ words::panels().filter }</summary>
+            <summary class="button" data-action="search-form" title={t!("panel-filter-title")}>{ t!("panel-filter") }</summary>
             <div class="menu-body search-form">{ for KEYS.into_iter().map(field) }</div>
         </details>
     }
@@ -384,7 +394,7 @@ fn control(
     let own = !value.is_empty() && !values.iter().any(|it| it == value);
     html! {
         <select data-field={name} {onchange}>
-            <option value="" selected={value.is_empty()}>{ words::panels().any }</option>
+            <option value="" selected={value.is_empty()}>{ t!("panel-any") }</option>
             if own { <option lang="en" value={value.to_owned()} selected=true>{ value }</option> }
             { for values.iter().map(|it| html! { <option lang="en" key={it.clone()} value={it.clone()} selected={it == value}>{ it }</option> }) }
         </select>

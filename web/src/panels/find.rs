@@ -3,6 +3,7 @@
 
 use raftworks_view::command::{Command, Offer, all, found};
 use raftworks_view::page::Change;
+use raftworks_view::t;
 use raftworks_view::words;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
@@ -69,7 +70,6 @@ pub(crate) fn Find(ui: &Ui) -> Html {
             chosen.set(next);
         })
     };
-    let words = words::palette();
     let row = |(place, offer): (usize, &Offer)| {
         let onclick = {
             let (run, command) = (ui.run.clone(), offer.command.clone());
@@ -92,11 +92,11 @@ pub(crate) fn Find(ui: &Ui) -> Html {
     html! {
         <div class="palette" data-part="find">
             <label class="type">{ icon(Icon::Find) }
-                <input ref={field} type="text" role="combobox" aria-expanded="true" aria-controls="found" aria-label={words.title}
+                <input ref={field} type="text" role="combobox" aria-expanded="true" aria-controls="found" aria-label={t!("palette-title")}
                     aria-activedescendant={(!found.is_empty()).then(|| format!("found-{}", (*chosen).min(last)))}
-                    placeholder={words.hint} autocomplete="off" spellcheck="false" {oninput} {onkeydown} /></label>
-            <ul ref={list} id="found" role="listbox" aria-label={words.title}>{ for found.iter().enumerate().map(row) }</ul>
-            <p class="quiet" role="status">{ if found.is_empty() { words.nothing_found } else { "" } }</p>
+                    placeholder={t!("palette-hint")} autocomplete="off" spellcheck="false" {oninput} {onkeydown} /></label>
+            <ul ref={list} id="found" role="listbox" aria-label={t!("palette-title")}>{ for found.iter().enumerate().map(row) }</ul>
+            <p class="quiet" role="status">{ if found.is_empty() { t!("palette-nothing-found") } else { "" } }</p>
         </div>
     }
 }

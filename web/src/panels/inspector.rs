@@ -7,6 +7,7 @@ use crate::player::Pace;
 use crate::ui::{Ui, use_view};
 use raftworks_view::controls::{self, Group, SCOPES, Scope};
 use raftworks_view::inspector::{self, Field, InspectorView};
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// What is selected, in full.
@@ -24,7 +25,7 @@ pub(crate) fn Inspector(ui: &Ui) -> Html {
         controls::controls(run, *selection, *scope)
     });
     html! {
-        <section class="inspector" data-part="inspector" aria-label={words::inspector().title}>{ body(ui, &view, &groups, &scope) }</section>
+        <section class="inspector" data-part="inspector" aria-label={t!("inspector-title")}>{ body(ui, &view, &groups, &scope) }</section>
     }
 }
 
@@ -33,7 +34,7 @@ fn body(ui: &Ui, view: &InspectorView, groups: &[Group], scope: &UseStateHandle<
     match view {
         InspectorView::Nothing => Html::default(),
         InspectorView::Gone { title } => html! {
-            <>{ head(title, None) }<p class="quiet">{ words::inspector().gone }</p></>
+            <>{ head(title, None) }<p class="quiet">{ t!("inspector-gone") }</p></>
         },
         InspectorView::Server {
             title,
@@ -55,13 +56,13 @@ fn body(ui: &Ui, view: &InspectorView, groups: &[Group], scope: &UseStateHandle<
         }
         InspectorView::Link { a, b } => html! {
             <>
-                { head(&words::inspector().link_title.with([a, b]), None) }
+                { head(&t!("inspector-link-title", a, b), None) }
                 { scopes(scope, *a, *b) }
                 { thing(ui, groups, &[]) }
             </>
         },
         InspectorView::Cluster => html! {
-            <>{ head(words::controls().cluster, None) }{ thing(ui, groups, &[]) }</>
+            <>{ head(t!("controls-cluster"), None) }{ thing(ui, groups, &[]) }</>
         },
     }
 }
@@ -93,8 +94,8 @@ fn thing(ui: &Ui, groups: &[Group], fields: &[Field]) -> Html {
 fn scopes(chosen: &UseStateHandle<Scope>, a: ServerId, b: ServerId) -> Html {
     html! {
         <div class="scopes">
-            <span class="quiet">{ words::controls().scope }</span>
-            <div class="joined" role="group" aria-label={words::controls().scope}>
+            <span class="quiet">{ t!("controls-scope") }</span>
+            <div class="joined" role="group" aria-label={t!("controls-scope")}>
                 { for SCOPES.into_iter().map(|scope| {
                     let setter = chosen.setter();
                     let onclick = Callback::from(move |_: MouseEvent| setter.set(scope));
@@ -121,9 +122,9 @@ fn field_list(fields: &[Field]) -> Html {
 fn state_list(state: &[(String, String)]) -> Html {
     html! {
         <div class="state">
-            <h3>{ words::inspector().state }</h3>
+            <h3>{ t!("inspector-state") }</h3>
             if state.is_empty() {
-                <p class="quiet">{ words::inspector().empty }</p>
+                <p class="quiet">{ t!("inspector-empty") }</p>
             } else {
                 <ul>
                     { for state.iter().map(|(key, value)| html! {
@@ -151,8 +152,8 @@ pub(crate) fn samples(wanted: impl Fn(&str) -> bool) -> Html {
 pub(crate) fn legend() -> Html {
     html! {
         <>
-            <h2>{ words::help().legend_title }</h2>
-            <p class="quiet">{ words::help().legend_hint }</p>
+            <h2>{ t!("help-legend-title") }</h2>
+            <p class="quiet">{ t!("help-legend-hint") }</p>
             { samples(|_| true) }
         </>
     }

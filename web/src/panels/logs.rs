@@ -13,6 +13,7 @@ use raftworks_view::diagram::lane_of;
 use raftworks_view::journey::{JourneyView, StopView, journey};
 use raftworks_view::logs::{self, CellView, LogsView, RowView};
 use raftworks_view::pointed::Pointed;
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// The height of a row, as the style sheet has it.
@@ -107,12 +108,12 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     let onkeydown = keys(&view, &first, &cursor, unpoint.clone());
     let onmouseleave = unpoint.reform(|_: MouseEvent| ());
     html! {
-        <section ref={section} class="logs" data-part="logs" aria-label={words::stage().logs}>
+        <section ref={section} class="logs" data-part="logs" aria-label={t!("cluster-logs")}>
             <div class="panel-head">
-                <h2>{ words::stage().logs }</h2>
+                <h2>{ t!("cluster-logs") }</h2>
                 <div class="window">{ window(&view, &first) }</div>
             </div>
-            <div class="log-scroll" tabindex="0" role="group" aria-label={words::logs().grid} {onscroll} onwheel={wheel(&view, &first)}
+            <div class="log-scroll" tabindex="0" role="group" aria-label={t!("log-grid")} {onscroll} onwheel={wheel(&view, &first)}
                 {onkeydown} {onmouseleave}>
                 <table>
                     <thead>{ head(&view) }</thead>
@@ -144,16 +145,15 @@ fn window(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Html {
         let first = first.clone();
         Callback::from(move |()| first.set(to))
     };
-    let words = words::stage();
     let page = view.columns.saturating_sub(2).max(1);
     let before = view.first.saturating_sub(page).max(1);
     html! {
         <>
-            { button("‹‹", "log-first", words.first_entries, go(Some(1))) }
-            { button("‹", "log-earlier", words.earlier_entries, go(Some(before))) }
+            { button("‹‹", "log-first", t!("cluster-first-entries"), go(Some(1))) }
+            { button("‹", "log-earlier", t!("cluster-earlier-entries"), go(Some(before))) }
             { range(view, go(None), first.setter()) }
-            { button("›", "log-later", words.later_entries, go(Some(view.first + page))) }
-            { button_if(!first.is_none(), "››", "log-end", words.latest_entries, go(None)) }
+            { button("›", "log-later", t!("cluster-later-entries"), go(Some(view.first + page))) }
+            { button_if(!first.is_none(), "››", "log-end", t!("cluster-latest-entries"), go(None)) }
         </>
     }
 }
@@ -193,8 +193,8 @@ fn range(view: &LogsView, end: Callback<()>, first: UseStateSetter<Option<u64>>)
     });
     html! {
         <span class="range">
-            <input type="text" inputmode="numeric" data-part="log-from" id="log-from" aria-label={words::logs().first_shown} value={browser::unless_typed("log-from", &view.first.to_string())} {onchange} />
-            { words::stage().range.with([&"", &last_shown, &view.longest]) }
+            <input type="text" inputmode="numeric" data-part="log-from" id="log-from" aria-label={t!("log-first-shown")} value={browser::unless_typed("log-from", &view.first.to_string())} {onchange} />
+            { t!("cluster-range", first = "", last = last_shown, total = view.longest) }
         </span>
     }
 }
@@ -203,7 +203,7 @@ fn head(view: &LogsView) -> Html {
     let columns = view.first..view.first + view.columns;
     html! {
         <tr>
-            <th key="who" class="who" scope="col"><span class="hidden">{ words::stage().server_head }</span></th>
+            <th key="who" class="who" scope="col"><span class="hidden">{ t!("cluster-server-head") }</span></th>
             { for columns.map(|index| html! { <th key={index} scope="col" data-of={Pointed::index(index).to_string()}>{ index }</th> }) }
         </tr>
     }
@@ -240,7 +240,7 @@ fn cell(cell: &CellView, row: Pointed, chosen: bool) -> Html {
     );
     let Some(entry) = &cell.entry else {
         let (class, title) = if cell.in_snapshot {
-            ("compacted", words::stage().in_snapshot)
+            ("compacted", t!("cluster-in-snapshot"))
         } else {
             ("gap", "")
         };
@@ -319,10 +319,10 @@ fn draw_journey(player: &Player, view: Option<&JourneyView>) -> Html {
                 <span>{ &view.title }</span>
                 { for view.stops.iter().map(stop) }
                 if let Some(committed) = &view.committed {
-                    <span class="journey-stop">{ words::logs().committed }{ " " }{ moment(committed) }</span>
+                    <span class="journey-stop">{ t!("log-committed") }{ " " }{ moment(committed) }</span>
                 }
             } else {
-                <span class="quiet">{ words::logs().journey_hint }</span>
+                <span class="quiet">{ t!("log-journey-hint") }</span>
             }
         </p>
     }

@@ -8,6 +8,7 @@ use yew::prelude::*;
 use crate::player::{Pace, Player};
 use crate::ui::{button, button_if, use_view};
 use raftworks_view::settings::{PARTS, Part, chosen_members, members};
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// Properties of [`MembersForm`].
@@ -52,12 +53,11 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
         let size = size.to_string();
         if view.majority { String::new() } else { size }
     };
-    let words = words::members();
     html! {
         <div class="members" data-part="members">
             <p>{ words::governs(&view) }</p>
             <table>
-                <thead><tr><th scope="col">{ words.server }</th><th scope="col">{ words.is_to_be }</th></tr></thead>
+                <thead><tr><th scope="col">{ t!("members-server") }</th><th scope="col">{ t!("members-is-to-be") }</th></tr></thead>
                 <tbody>
                     { for parts.iter().map(|&(id, part)| {
                         row(id, part, &{
@@ -74,25 +74,25 @@ pub(crate) fn MembersForm(props: &MembersProps) -> Html {
                 </tbody>
             </table>
             <div class="quorums">
-                <label>{ words.voters_elect }<input type="text" ref={election} name="election" size="3" placeholder={words.majority} value={sizes(view.quorums.election)} autocomplete="off" /></label>
-                <label>{ words.voters_commit }<input type="text" ref={commit} name="commit" size="3" placeholder={words.majority} value={sizes(view.quorums.commit)} autocomplete="off" /></label>
-                <label><input type="checkbox" ref={stay} name="stay" />{ words.stay_joint }</label>
+                <label>{ t!("members-voters-elect") }<input type="text" ref={election} name="election" size="3" placeholder={t!("members-majority")} value={sizes(view.quorums.election)} autocomplete="off" /></label>
+                <label>{ t!("members-voters-commit") }<input type="text" ref={commit} name="commit" size="3" placeholder={t!("members-majority")} value={sizes(view.quorums.commit)} autocomplete="off" /></label>
+                <label><input type="checkbox" ref={stay} name="stay" />{ t!("members-stay-joint") }</label>
             </div>
             <div class="actions">
-                { button_if(wanted.is_some() || view.leader.is_some(), words.change_jointly, "reconfigure", words.change_jointly_title, replace) }
-                { button_if(!view.outgoing.is_empty(), words.leave_joint, "leave-joint", "", leave) }
+                { button_if(wanted.is_some() || view.leader.is_some(), t!("members-change-jointly"), "reconfigure", t!("members-change-jointly-title"), replace) }
+                { button_if(!view.outgoing.is_empty(), t!("members-leave-joint"), "leave-joint", "", leave) }
                 if wanted.is_some() {
-                    { button(words.undo_choice, "undo-members", "", { let wanted = wanted.setter(); Callback::from(move |()| wanted.set(None)) }) }
+                    { button(t!("members-undo-choice"), "undo-members", "", { let wanted = wanted.setter(); Callback::from(move |()| wanted.set(None)) }) }
                 }
             </div>
             <div role="status" data-part="members-said">
                 { match &*said {
                     None => Html::default(),
-                    Some(Ok(())) => html! { <p>{ words.change_taken }</p> },
+                    Some(Ok(())) => html! { <p>{ t!("members-change-taken") }</p> },
                     Some(Err(why)) => html! { <p class="notice">{ why }</p> },
                 } }
             </div>
-            <p class="quiet">{ words.one_at_a_time }</p>
+            <p class="quiet">{ t!("members-one-at-a-time") }</p>
         </div>
     }
 }
@@ -114,7 +114,7 @@ fn row(id: ServerId, part: Part, set: &Callback<Part>) -> Html {
     html! {
         <tr key={id.0.to_string()}>
             <th scope="row">{ format!("S{id}") }</th>
-            <td><select aria-label={words::members().server_is_to_be.with([&id])} data-member={id.0.to_string()} {onchange}>
+            <td><select aria-label={t!("members-server-is-to-be", server = id)} data-member={id.0.to_string()} {onchange}>
                 { for PARTS.iter().map(|&other| html! {
                     <option key={words::part_name(other)} selected={other == part}>{ words::part_name(other) }</option>
                 }) }

@@ -11,6 +11,7 @@ use crate::ui::time::{use_needle, use_scrubbing};
 use crate::ui::use_view;
 use raftworks_view::fixed::tenths;
 use raftworks_view::metrics::{ChartView, HEIGHT, Metrics as Counts, MetricsView};
+use raftworks_view::t;
 use raftworks_view::timeline::{WIDTH, whole_us};
 use raftworks_view::words;
 
@@ -32,7 +33,7 @@ pub(crate) fn Metrics(props: &PanelProps) -> Html {
     let (onpointerdown, onpointermove, onpointerup) =
         use_scrubbing(player, &place, view.whole_us, &named);
     html! {
-        <section class="panel metrics" data-part="metrics" aria-label={words::panels().metrics}>
+        <section class="panel metrics" data-part="metrics" aria-label={t!("panel-metrics")}>
             <div class="metrics-body">
                 <div class="metrics-names">{ for view.charts.iter().map(name) }</div>
                 <div class="metrics-charts" ref={place} {onpointerdown} {onpointermove}
@@ -43,7 +44,7 @@ pub(crate) fn Metrics(props: &PanelProps) -> Html {
                     </svg>
                 </div>
             </div>
-            <p class="panel-foot quiet">{ words::panels().metrics_hint }</p>
+            <p class="panel-foot quiet">{ t!("panel-metrics-hint") }</p>
         </section>
     }
 }
@@ -53,8 +54,8 @@ fn name(view: &ChartView) -> Html {
     html! {
         <dl key={name} title={meaning} data-chart={name}>
             <dt>{ name }</dt>
-            <dd><b>{ &view.now }</b>{ " " }<span class="quiet">{ words::panels().last_second }</span></dd>
-            <dd>{ &view.so_far }{ " " }<span class="quiet">{ words::panels().so_far }</span></dd>
+            <dd><b>{ &view.now }</b>{ " " }<span class="quiet">{ t!("panel-last-second") }</span></dd>
+            <dd>{ &view.so_far }{ " " }<span class="quiet">{ t!("panel-so-far") }</span></dd>
         </dl>
     }
 }

@@ -7,6 +7,7 @@ use crate::player::{Pace, Player};
 use crate::ui::{button, use_view};
 use raftworks_view::Selection;
 use raftworks_view::next::{NextAct, NextRow, next};
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// Properties of a panel that selects.
@@ -27,13 +28,13 @@ pub(crate) fn Next(props: &SelectingProps) -> Html {
         next(run, head.time_us)
     });
     html! {
-        <section class="panel next" data-part="coming" aria-label={words::panels().next}>
+        <section class="panel next" data-part="coming" aria-label={t!("panel-next")}>
             <ol class="next-rows" onkeydown={Callback::from(|event: KeyboardEvent| walk(&event))}>
                 { for view.rows.iter().map(|row| draw(props, row)) }
             </ol>
             <p class="panel-foot quiet">
-                { if view.rows.is_empty() { words::panels().nothing_comes } else { words::panels().next_hint } }
-                if view.more > 0 { { " " }{ words::panels().more_comes.with([&view.more]) } }
+                { if view.rows.is_empty() { t!("panel-nothing-comes") } else { t!("panel-next-hint") } }
+                if view.more > 0 { { " " }{ t!("panel-more-comes", count = view.more) } }
             </p>
         </section>
     }
@@ -44,7 +45,7 @@ fn draw(props: &SelectingProps, row: &NextRow) -> Html {
     let chosen = selection != Selection::Nothing && selection == props.selection;
     let when = row
         .in_us
-        .map_or(words::panels().waits.to_owned(), words::in_time);
+        .map_or(t!("panel-waits").to_owned(), words::in_time);
     let class = classes!("next-row", row.class, chosen.then_some("selected"));
     let text = html! {
         <>

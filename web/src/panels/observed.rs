@@ -14,6 +14,7 @@ use super::traces::claims;
 use crate::browser;
 use crate::ui::{button, button_if};
 use raftworks_view::fixed::tenths;
+use raftworks_view::t;
 use raftworks_view::trace::Trace;
 use raftworks_view::trace::moment::{Cell, LineRow, MomentView, ServerRow, What, lines, moment};
 use raftworks_view::words;
@@ -40,7 +41,7 @@ pub(crate) struct ObservedProps {
 /// A trace of another program.
 #[component]
 pub(crate) fn Observed(props: &ObservedProps) -> Html {
-    let (trace, words) = (&props.trace, words::traces());
+    let trace = &props.trace;
     let place = use_state_eq(|| 0_usize);
     let first = use_state_eq(|| None::<u64>);
     let list = use_list(ROW);
@@ -83,21 +84,21 @@ pub(crate) fn Observed(props: &ObservedProps) -> Html {
         view.place,
     );
     let kind = match trace.kind {
-        Kind::Raftworks => words.of_raftworks,
-        Kind::Etcd => words.of_etcd,
-        Kind::Observations => words.of_another_program,
+        Kind::Raftworks => t!("trace-of-raftworks"),
+        Kind::Etcd => t!("trace-of-etcd"),
+        Kind::Observations => t!("trace-of-another-program"),
     };
     html! {
-        <section class="observed" data-part="observed" tabindex="-1" aria-label={words.view} onkeydown={keys(trace, &view, &go)}>
-            <p class="quiet">{ words.other.with([&kind, &trace.total()]) }{ ". " }{ words.keys }</p>
-            if trace.left_out > 0 { <p data-part="left-out">{ words.left_out.with([&trace.total(), &trace.left_out]) }</p> }
+        <section class="observed" data-part="observed" tabindex="-1" aria-label={t!("trace-view")} onkeydown={keys(trace, &view, &go)}>
+            <p class="quiet">{ t!("trace-other", kind, count = trace.total()) }{ ". " }{ t!("trace-keys") }</p>
+            if trace.left_out > 0 { <p data-part="left-out">{ t!("trace-left-out", count = trace.total(), left_out = trace.left_out) }</p> }
             { steps(trace, &view, &go) }
             { here(&view) }
             { servers(&view, &first, &table) }
             <div class="observed-below">
                 <div class="observed-lines">
-                    <h3>{ words.lines }</h3>
-                    <div class="rows" ref={list.place.clone()} role="listbox" tabindex="0" aria-label={words.lines}
+                    <h3>{ t!("trace-lines") }</h3>
+                    <div class="rows" ref={list.place.clone()} role="listbox" tabindex="0" aria-label={t!("trace-lines")}
                         aria-activedescendant={format!("told-{}", view.place)} onscroll={list.onscroll(total)}>
                         { scrolled(&list, &shown, &go) }
                     </div>
@@ -110,7 +111,6 @@ pub(crate) fn Observed(props: &ObservedProps) -> Html {
 
 /// The playhead, and the buttons that move it.
 fn steps(trace: &Rc<Trace>, view: &MomentView, go: &Callback<usize>) -> Html {
-    let words = words::traces();
     let (place, last) = (view.place, view.total.saturating_sub(1));
     let oninput = go.reform(move |event: InputEvent| {
         let input = event.target_dyn_into::<HtmlInputElement>();
@@ -131,27 +131,26 @@ fn steps(trace: &Rc<Trace>, view: &MomentView, go: &Callback<usize>) -> Html {
     html! {
         <div class="observed-steps">
             <div class="joined">
-                { to(before.map(|_| 0), "|‹", "told-first", words.first) }
-                { to(trace.previous_breach(place), "‹ ✗", "breach-previous", words.previous_breach) }
-                { to(before, "‹", "told-previous", words.previous) }
-                { to(after, "›", "told-next", words.next) }
-                { to(trace.next_breach(place), "✗ ›", "breach-next", words.next_breach) }
-                { to(after.map(|_| last), "›|", "told-last", words.last) }
+                { to(before.map(|_| 0), "|‹", "told-first", t!("trace-first")) }
+                { to(trace.previous_breach(place), "‹ ✗", "breach-previous", t!("trace-previous-violation")) }
+                { to(before, "‹", "told-previous", t!("trace-previous")) }
+                { to(after, "›", "told-next", t!("trace-next")) }
+                { to(trace.next_breach(place), "✗ ›", "breach-next", t!("trace-next-violation")) }
+                { to(after.map(|_| last), "›|", "told-last", t!("trace-last")) }
             </div>
             <input type="range" data-part="told-playhead" min="0" max={last.to_string()} value={place.to_string()}
-                aria-label={words.playhead} aria-valuetext={words.here.with([&view.line, &(place + 1), &view.total])} {oninput} />
+                aria-label={t!("trace-playhead")} aria-valuetext={t!("trace-here", line = view.line, position = place + 1, total = view.total)} {oninput} />
         </div>
     }
 }
 
 /// Which line it is, and what it says.
 fn here(view: &MomentView) -> Html {
-    let words = words::traces();
     let told = view.servers.iter().find(|row| row.told);
     html! {
         <div class="observed-here" data-part="told-here" aria-live="polite">
             <p class="quiet">
-                { words.here.with([&view.line, &(view.place + 1), &view.total]) }
+                { t!("trace-here", line = view.line, position = view.place + 1, total = view.total) }
                 if let Some(time) = &view.time { { ", " }{ time } }
             </p>
             <p>{ for told.map(|row| html! { <b>{ &row.name }{ " " }</b> }) }{ &view.summary }</p>
@@ -164,21 +163,20 @@ fn here(view: &MomentView) -> Html {
 
 /// Everything that is known of the servers, their logs aligned by index.
 fn servers(view: &MomentView, first: &UseStateHandle<Option<u64>>, table: &NodeRef) -> Html {
-    let words = words::traces();
     let columns = view.first..view.first + view.columns;
     html! {
-        <section class="logs observed-servers" aria-label={words.servers}>
-            <div class="panel-head"><h3>{ words.servers }</h3><div class="window">{ window(view, first) }</div></div>
-            <div class="log-scroll" ref={table.clone()} tabindex="0" role="group" aria-label={words.servers}>
+        <section class="logs observed-servers" aria-label={t!("trace-servers")}>
+            <div class="panel-head"><h3>{ t!("trace-servers") }</h3><div class="window">{ window(view, first) }</div></div>
+            <div class="log-scroll" ref={table.clone()} tabindex="0" role="group" aria-label={t!("trace-servers")}>
                 <table>
                     <thead><tr>
-                        <th key="who" class="who" scope="col"><span class="hidden">{ words.server }</span></th>
+                        <th key="who" class="who" scope="col"><span class="hidden">{ t!("trace-server") }</span></th>
                         { for columns.map(|index| html! { <th key={index} scope="col">{ index }</th> }) }
                     </tr></thead>
                     <tbody>{ for view.servers.iter().map(server) }</tbody>
                 </table>
             </div>
-            if view.more > 0 { <p class="quiet">{ words.more.with([&view.more]) }</p> }
+            if view.more > 0 { <p class="quiet">{ t!("trace-more", count = view.more) }</p> }
         </section>
     }
 }
@@ -202,7 +200,6 @@ fn window(view: &MomentView, first: &UseStateHandle<Option<u64>>) -> Html {
     if view.longest < view.columns {
         return Html::default();
     }
-    let words = words::traces();
     let to = |to: Option<u64>| {
         let first = first.clone();
         Callback::from(move |()| first.set(to))
@@ -211,31 +208,30 @@ fn window(view: &MomentView, first: &UseStateHandle<Option<u64>>) -> Html {
     let at_end = view.first + view.columns > view.longest;
     html! {
         <>
-            { button_if(view.first > 1, "‹", "told-earlier", words.earlier, to(Some(view.first.saturating_sub(page).max(1)))) }
-            { button_if(!at_end, "›", "told-later", words.later, to(Some(view.first + page))) }
-            { button("››", "told-ends", words.ends, to(None)) }
+            { button_if(view.first > 1, "‹", "told-earlier", t!("trace-earlier"), to(Some(view.first.saturating_sub(page).max(1)))) }
+            { button_if(!at_end, "›", "told-later", t!("trace-later"), to(Some(view.first + page))) }
+            { button("››", "told-ends", t!("trace-ends"), to(None)) }
         </>
     }
 }
 
 fn server(row: &ServerRow) -> Html {
-    let words = words::traces();
     let role = row.role.map(|role| words::observed_role(role).0);
-    let name = role.map_or(words.unknown_role, words::role_name);
+    let name = role.map_or(t!("trace-unknown-role"), words::role_name);
     let mut known = vec![name.to_owned()];
     known.extend(row.vote.as_ref().map(|vote| {
-        let vote = vote.as_deref().unwrap_or(words.none);
-        words.vote.with([&vote])
+        let vote = vote.as_deref().unwrap_or(t!("trace-none"));
+        t!("trace-vote", vote)
     }));
-    known.extend(row.commit.map(|commit| words.commit.with([&commit])));
-    known.extend(row.applied.map(|applied| words.applied.with([&applied])));
+    known.extend(row.commit.map(|commit| t!("trace-commit", commit)));
+    known.extend(row.applied.map(|applied| t!("trace-applied", applied)));
     let term = row
         .term
         .map_or_else(|| "?".to_owned(), |term| term.to_string());
     let title = [
         &*row.name,
         ": ",
-        &words.term.with([&term]),
+        &t!("trace-term", term),
         ", ",
         &known.join(", "),
     ]
@@ -245,7 +241,7 @@ fn server(row: &ServerRow) -> Html {
             <th key="who" class="who" scope="row" {title}>
                 <div class="observed-who">
                     { drawn(row, role, &term) }
-                    <div><b>{ &row.name }</b><span class="hidden">{ words.term.with([&term]) }</span><span>{ known.join(" · ") }</span></div>
+                    <div><b>{ &row.name }</b><span class="hidden">{ t!("trace-term", term) }</span><span>{ known.join(" · ") }</span></div>
                 </div>
             </th>
             { for row.cells.iter().map(cell) }
@@ -274,7 +270,6 @@ fn drawn(row: &ServerRow, role: Option<Role>, term: &str) -> Html {
 }
 
 fn cell(cell: &Cell) -> Html {
-    let words = words::traces();
     let (what, text, title) = match &cell.what {
         What::Entry(term, class) => {
             let state = if cell.committed {
@@ -285,15 +280,15 @@ fn cell(cell: &Cell) -> Html {
             (
                 classes!("entry", state, class.clone()),
                 term.to_string(),
-                words.entry.with([&cell.index, term]),
+                t!("trace-entry", index = cell.index, term),
             )
         }
         What::Unknown => {
-            let title = words.unknown.with([&cell.index]);
+            let title = t!("trace-unknown", index = cell.index);
             (classes!("gap", "unknown"), "?".to_owned(), title)
         }
         What::InSnapshot => {
-            let title = words.in_snapshot.with([&cell.index]);
+            let title = t!("trace-in-snapshot", index = cell.index);
             (classes!("compacted"), String::new(), title)
         }
         What::Nothing => (classes!("gap"), String::new(), String::new()),

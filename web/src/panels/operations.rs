@@ -15,7 +15,9 @@ use crate::player::Player;
 use crate::ui::button;
 use raftworks_view::Selection;
 use raftworks_view::diagram::window::Window;
+use raftworks_view::i18n;
 use raftworks_view::operations::{Chosen, Operations as View, moment_of, sentence};
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// How far from a bar the pointer still means it, in pixels.
@@ -64,7 +66,7 @@ pub(crate) struct Operations {
     surface: Rc<Surface>,
     grip: Option<(f64, f64, bool)>,
     /// How many clients there are, whether none has asked, and what is spoken.
-    shown: (usize, bool, words::Language),
+    shown: (usize, bool, i18n::Language),
     upkeep: Upkeep,
 }
 
@@ -136,14 +138,10 @@ impl Surface {
     }
 }
 
-fn shown(player: &Player) -> (usize, bool, words::Language) {
+fn shown(player: &Player) -> (usize, bool, i18n::Language) {
     player.with(|run, _| {
         let clients = run.world().clients().len();
-        (
-            clients,
-            run.latest().history().is_empty(),
-            words::language(),
-        )
+        (clients, run.latest().history().is_empty(), i18n::language())
     })
 }
 
@@ -244,33 +242,32 @@ impl Component for Operations {
             .operation
             .and_then(|number| player.with(|run, _| sentence(run, number)));
         let hint = if self.shown.1 {
-            words::panels().no_operations
+            t!("panel-no-operations")
         } else {
-            words::panels().operations_hint
+            t!("panel-operations-hint")
         };
         let count = player.with(|run, _| run.latest().history().len());
         let send = |label: &str, name: &str, title: &'static str, message: fn() -> Msg| {
             button(label, name, title, link.callback(move |()| message()))
         };
-        let words = words::diagram();
         let follows = self.surface.window.get().follows.to_string();
         html! {
-            <section class="panel operations" data-part="operations" aria-label={words::panels().operations}>
+            <section class="panel operations" data-part="operations" aria-label={t!("panel-operations")}>
                 <div class="diagram-bar">
                     <div class="joined">
-                        { send("−", "zoom-out", words.zoom_out, || Msg::Zoom(ZOOM)) }
-                        { send("+", "zoom-in", words.zoom_in, || Msg::Zoom(1.0 / ZOOM)) }
-                        { send(words.all, "zoom-all", words.zoom_all, || Msg::Fit) }
+                        { send("−", "zoom-out", t!("sequence-zoom-out"), || Msg::Zoom(ZOOM)) }
+                        { send("+", "zoom-in", t!("sequence-zoom-in"), || Msg::Zoom(1.0 / ZOOM)) }
+                        { send(t!("sequence-all"), "zoom-all", t!("sequence-zoom-all"), || Msg::Fit) }
                     </div>
                     <div class="joined">
-                        { send("‹", "pan-left", words.earlier, || Msg::Pan(-PAN)) }
-                        { send("›", "pan-right", words.later, || Msg::Pan(PAN)) }
-                        <button type="button" class="button" data-action="follow" title={words.follow_title} aria-pressed={follows}
-                            onclick={link.callback(|_: MouseEvent| Msg::Follow)}>{ words.follow }</button>
+                        { send("‹", "pan-left", t!("sequence-earlier"), || Msg::Pan(-PAN)) }
+                        { send("›", "pan-right", t!("sequence-later"), || Msg::Pan(PAN)) }
+                        <button type="button" class="button" data-action="follow" title={t!("sequence-follow-title")} aria-pressed={follows}
+                            onclick={link.callback(|_: MouseEvent| Msg::Follow)}>{ t!("sequence-follow") }</button>
                     </div>
                     <div class="joined" role="group">{ for (0..self.shown.0).map(|client| Operations::client(ctx, client as u32)) }</div>
                 </div>
-                <div class="operations-scroll" tabindex="0" role="group" aria-label={words::panels().operations_name.with([&count])}
+                <div class="operations-scroll" tabindex="0" role="group" aria-label={t!("panel-operations-name", count)}
                     onkeydown={link.batch_callback(|event: KeyboardEvent| {
                         let key = event.key();
                         let own = matches!(key.as_str(), "ArrowUp" | "ArrowDown" | "Enter");

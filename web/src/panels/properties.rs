@@ -1,7 +1,8 @@
 //! What must hold, and whether it does: all properties, and what can be said of the whole
 //! run.
 
-use raftworks_view::{PropertyView, words};
+use raftworks_view::PropertyView;
+use raftworks_view::t;
 use yew::prelude::*;
 
 use super::refining::Refining;
@@ -20,7 +21,7 @@ pub(crate) fn Properties(ui: &Ui) -> Html {
     let refining = use_memo(player.clone(), |player| Refining::new(player.clone()));
     html! {
         <>
-            <p class="quiet">{ words::names().properties_note }</p>
+            <p class="quiet">{ t!("label-properties-note") }</p>
             <ul class="properties">{ for views.iter().map(|view| one(player, view)) }</ul>
             <Verdicts player={player.clone()} refining={(*refining).clone()} />
         </>
@@ -29,9 +30,9 @@ pub(crate) fn Properties(ui: &Ui) -> Html {
 
 fn one(player: &Player, view: &PropertyView) -> Html {
     let (class, sign, said) = match &view.violated {
-        None => ("holds", Icon::Check, words::names().holds),
-        Some(_) if view.warns => ("warns", Icon::Cross, words::names().warns),
-        Some(_) => ("is-bad", Icon::Cross, words::names().violated),
+        None => ("holds", Icon::Check, t!("label-holds")),
+        Some(_) if view.warns => ("warns", Icon::Cross, t!("label-warns")),
+        Some(_) => ("is-bad", Icon::Cross, t!("label-violated")),
     };
     let moment = view.violated.as_ref().map(|(event, detail)| {
         let (player, event) = (player.clone(), *event);

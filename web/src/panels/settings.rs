@@ -7,6 +7,7 @@ use crate::player::Pace;
 use crate::ui::{Ui, use_view};
 use raftworks_view::controls::options;
 use raftworks_view::settings::timer_warning;
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// All options.
@@ -45,11 +46,10 @@ pub(crate) fn SettingsForm(ui: &Ui) -> Html {
 
 /// Whether what is switched happens now, or from the start beside this run.
 pub(crate) fn when(beside: &UseStateHandle<bool>) -> Html {
-    let words = words::controls();
     html! {
         <div class="when">
-            <div class="joined" role="group" aria-label={words.when}>
-                { for [(words.now, "switch-now", false), (words.from_start, "switch-beside", true)].into_iter().map(|(name, key, value)| {
+            <div class="joined" role="group" aria-label={t!("controls-when")}>
+                { for [(t!("controls-now"), "switch-now", false), (t!("controls-from-start"), "switch-beside", true)].into_iter().map(|(name, key, value)| {
                     let setter = beside.setter();
                     let onclick = Callback::from(move |_: MouseEvent| setter.set(value));
                     html! {
@@ -58,7 +58,7 @@ pub(crate) fn when(beside: &UseStateHandle<bool>) -> Html {
                     }
                 }) }
             </div>
-            <p class="quiet">{ if **beside { words.beside_hint } else { words::options().hint } }</p>
+            <p class="quiet">{ if **beside { t!("controls-beside-hint") } else { t!("options-hint") } }</p>
         </div>
     }
 }

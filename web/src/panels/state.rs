@@ -10,26 +10,26 @@ use raftworks_view::Selection;
 use raftworks_view::diagram::lane_of;
 use raftworks_view::pointed::Pointed;
 use raftworks_view::state::{CellView, RowView, ServerView, state};
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// The values on all servers.
 #[component]
 pub(crate) fn State(props: &SelectingProps) -> Html {
     let view = use_view(&props.player, Pace::Calm, (), |(), run, _| state(run));
-    let words = words::panels();
     let more = [
-        (words.sessions, &view.sessions),
-        (words.followers, &view.followers),
-        (words.detection, &view.detection),
+        (t!("panel-sessions"), &view.sessions),
+        (t!("panel-followers"), &view.followers),
+        (t!("panel-detection"), &view.detection),
     ];
     html! {
-        <section class="panel state-panel" data-part="state" aria-label={words.state}>
+        <section class="panel state-panel" data-part="state" aria-label={t!("panel-state")}>
             if view.keys.is_empty() {
-                <p class="quiet">{ words.no_keys }</p>
+                <p class="quiet">{ t!("panel-no-keys") }</p>
             } else {
                 { table(props, &view.servers, &view.keys) }
-                if view.more > 0 { <p class="quiet">{ words.more_keys.with([&view.more]) }</p> }
-                <p class="panel-foot quiet">{ words.state_hint }</p>
+                if view.more > 0 { <p class="quiet">{ t!("panel-more-keys", count = view.more) }</p> }
+                <p class="panel-foot quiet">{ t!("panel-state-hint") }</p>
             }
             { for more.into_iter().filter(|(_, columns)| !columns.is_empty()).map(|(title, columns)| html! {
                 <details key={title} class="folded">
@@ -44,7 +44,7 @@ pub(crate) fn State(props: &SelectingProps) -> Html {
 /// A column for each key or client.
 fn table(props: &SelectingProps, servers: &[ServerView], columns: &[RowView]) -> Html {
     html! {
-        <div class="table-scroll" tabindex="0" role="group" aria-label={words::panels().state}>
+        <div class="table-scroll" tabindex="0" role="group" aria-label={t!("panel-state")}>
             <table class="state-table">
                 <thead>
                     <tr><td></td>{ for columns.iter().map(|column| html! { <th key={column.name.clone()} scope="col">{ &column.name }</th> }) }</tr>
@@ -78,11 +78,11 @@ fn head(props: &SelectingProps, server: &ServerView) -> Html {
 
 fn cell(cell: &CellView) -> Html {
     let class = classes!("state-cell", cell.differs.then_some("differs"));
-    let title = cell.differs.then_some(words::panels().differs);
+    let title = cell.differs.then_some(t!("panel-differs"));
     html! {
         <td {class} {title}>
             <span>{ cell.value.as_deref().unwrap_or(words::NO_VALUE) }</span>
-            if cell.differs { <span class="hidden">{ words::panels().differs }</span> }
+            if cell.differs { <span class="hidden">{ t!("panel-differs") }</span> }
             if let Some(pending) = &cell.pending {
                 <span class={classes!("pending", pending.committed.then_some("sure"))} title={words::pending_title(pending.index, pending.committed)}>
                     { "→ " }{ &pending.text }

@@ -10,6 +10,7 @@ use super::tracing::{Own, Source, State, Tracing, Wish};
 use crate::browser;
 use crate::player::Player;
 use crate::ui::{button, button_if, use_words};
+use raftworks_view::t;
 use raftworks_view::words;
 
 /// What is shown of a trace.
@@ -66,7 +67,7 @@ pub(crate) fn Traces(props: &TracesProps) -> Html {
         <div class="traces" data-part="traces">
             if let Some(shown) = shown {
                 { shown }
-                <div class="actions">{ button(words::traces().another, "another-trace", words::traces().another_title, {
+                <div class="actions">{ button(t!("trace-another"), "another-trace", t!("trace-another-title"), {
                     let tracing = props.tracing.clone();
                     Callback::from(move |()| tracing.close())
                 }) }</div>
@@ -85,7 +86,6 @@ pub(crate) fn Traces(props: &TracesProps) -> Html {
 
 /// Where a trace comes from, or goes to.
 fn form(props: &TracesProps, state: &State, field: &NodeRef) -> Html {
-    let words = words::traces();
     let idle = !matches!(state, State::Reading(..) | State::Writing(..));
     let save = {
         let tracing = props.tracing.clone();
@@ -99,20 +99,20 @@ fn form(props: &TracesProps, state: &State, field: &NodeRef) -> Html {
             }
         })
     };
-    let (page, what) = words.help;
+    let (page, what) = ("book/trace.html", t!("trace-help"));
     html! {
         <>
-            <p class="quiet">{ words.hint }{ " " }<a href={page} target="_blank" rel="noopener">{ what }</a></p>
+            <p class="quiet">{ t!("trace-hint") }{ " " }<a href={page} target="_blank" rel="noopener">{ what }</a></p>
             <div class="actions">
-                <label class="button file"><span>{ words.choose }</span>
+                <label class="button file"><span>{ t!("trace-choose") }</span>
                     <input type="file" class="hidden" data-part="trace-file" accept=".jsonl,.json,.ndjson,.log,.txt,text/plain" disabled={!idle} onchange={choose(props)} /></label>
-                <span class="quiet">{ words.drop }</span>
+                <span class="quiet">{ t!("trace-drop") }</span>
             </div>
-            <label class="paste">{ words.paste }
+            <label class="paste">{ t!("trace-paste") }
                 <textarea ref={field.clone()} data-part="trace-text" rows="5" spellcheck="false" autocomplete="off" autocapitalize="off" wrap="off" /></label>
             <div class="actions">
-                { button_if(idle, words.read, "read-trace", "", read) }
-                { button_if(idle, words.save, "save-trace", words.save_title, save) }
+                { button_if(idle, t!("trace-read"), "read-trace", "", read) }
+                { button_if(idle, t!("trace-save"), "save-trace", t!("trace-save-title"), save) }
             </div>
         </>
     }
@@ -120,30 +120,29 @@ fn form(props: &TracesProps, state: &State, field: &NodeRef) -> Html {
 
 /// How far it is, and what is said when it is done.
 fn status(state: &State, tracing: &Tracing) -> Html {
-    let words = words::traces();
     let (percent, said) = match state {
-        State::Reading(percent, lines) => (percent, words.reading.with([lines])),
-        State::Writing(percent, events) => (percent, words.saving.with([events])),
+        State::Reading(percent, lines) => (percent, t!("trace-reading", lines)),
+        State::Writing(percent, events) => (percent, t!("trace-saving", events)),
         State::Saved(events) => {
-            return html! { <p>{ words.saved.with([events, &words::TRACE_FILE]) }</p> };
+            return html! { <p>{ t!("trace-saved", events, file = words::TRACE_FILE) }</p> };
         }
-        State::Stopped => return html! { <p>{ words.stopped }</p> },
+        State::Stopped => return html! { <p>{ t!("trace-stopped") }</p> },
         _ => return Html::default(),
     };
     let tracing = tracing.clone();
     let cancel = Callback::from(move |()| tracing.cancel());
     html! {
         <div class="actions">
-            <progress max="100" value={percent.to_string()} aria-label={words.title}></progress>
+            <progress max="100" value={percent.to_string()} aria-label={t!("trace-title")}></progress>
             <span>{ said }</span>
-            { button(words.cancel, "cancel-trace", "", cancel) }
+            { button(t!("trace-cancel"), "cancel-trace", "", cancel) }
         </div>
     }
 }
 
 /// What came of a trace of ours.
 fn own_trace(props: &TracesProps, own: &Own) -> Html {
-    let (words, replay) = (words::traces(), &own.replay);
+    let replay = &own.replay;
     let go = {
         let (player, close, tracing) = (
             props.player.clone(),
@@ -161,15 +160,15 @@ fn own_trace(props: &TracesProps, own: &Own) -> Html {
     let differs = replay.difference.as_ref().map(|it| it.line);
     html! {
         <div class="trace-outcome" data-part="trace-outcome" tabindex="-1">
-            <p><b>{ words::traced_run(replay) }</b>{ " " }<span class="quiet">{ words.opened }</span></p>
+            <p><b>{ words::traced_run(replay) }</b>{ " " }<span class="quiet">{ t!("trace-opened") }</span></p>
             <p role="status" class={differs.is_some().then_some("broken")}>{ words::replayed(replay) }</p>
-            if differs.is_some() && !replay.same_engine { <p>{ words.other_engine }</p> }
+            if differs.is_some() && !replay.same_engine { <p>{ t!("trace-other-engine") }</p> }
             if let Some(line) = differs {
-                <div class="actions">{ button(&words.to_event.with([&replay.events]), "trace-moment", "", go.reform(move |()| line)) }</div>
+                <div class="actions">{ button(&t!("trace-to-event", event = replay.events), "trace-moment", "", go.reform(move |()| line)) }</div>
             }
             { claims(&own.judgements, &go) }
             if let Some(trace) = &own.trace {
-                <details class="folded" data-part="trace-says"><summary>{ words.what_it_says }</summary><Observed trace={trace.clone()} claimed=false /></details>
+                <details class="folded" data-part="trace-says"><summary>{ t!("trace-what-it-says") }</summary><Observed trace={trace.clone()} claimed=false /></details>
             }
         </div>
     }
@@ -179,14 +178,14 @@ fn own_trace(props: &TracesProps, own: &Own) -> Html {
 pub(super) fn claims(judgements: &[Judgement], go: &Callback<u64>) -> Html {
     html! {
         <section class="claims" data-part="claims">
-            <h3>{ words::traces().claims }</h3>
+            <h3>{ t!("trace-claims") }</h3>
             <ul>{ for judgements.iter().map(|judgement| claim(judgement, go)) }</ul>
         </section>
     }
 }
 
 fn claim(judgement: &Judgement, go: &Callback<u64>) -> Html {
-    let (words, claim) = (words::traces(), judgement.claim);
+    let claim = judgement.claim;
     let item = |class: &'static str, sign: &str, text: String, more: Html| {
         html! {
             <li key={claim.name()} {class} data-claim={claim.name()}>
@@ -196,7 +195,12 @@ fn claim(judgement: &Judgement, go: &Callback<u64>) -> Html {
         }
     };
     match &judgement.verdict {
-        Verdict::Held { looks } => item("holds", "✓", words.held.with([looks]), Html::default()),
+        Verdict::Held { looks } => item(
+            "holds",
+            "✓",
+            t!("trace-held", count = looks),
+            Html::default(),
+        ),
         Verdict::NotJudged => item("quiet", "–", words::not_judged(claim), Html::default()),
         Verdict::Violated { breaches } => {
             let all = breaches.iter().enumerate().map(|(place, breach)| {
@@ -204,13 +208,13 @@ fn claim(judgement: &Judgement, go: &Callback<u64>) -> Html {
                 let onclick = go.reform(move |_: MouseEvent| line);
                 html! {
                     <li key={place}>
-                        <button type="button" class="moment" data-line={line.to_string()} {onclick}>{ words.line.with([&line]) }</button>
+                        <button type="button" class="moment" data-line={line.to_string()} {onclick}>{ t!("trace-line", line) }</button>
                         { " " }{ words::evidence(&breach.detail) }
                     </li>
                 }
             });
             let more = html! { <ul>{ for all }</ul> };
-            item("broken", "✗", words.violated.to_owned(), more)
+            item("broken", "✗", t!("trace-violated").to_owned(), more)
         }
     }
 }

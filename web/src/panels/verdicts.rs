@@ -6,6 +6,7 @@ use yew::prelude::*;
 use super::refining::Refining;
 use crate::player::{Pace, Player};
 use crate::ui::{button, use_view, use_words};
+use raftworks_view::t;
 use raftworks_view::verdicts::{Exercised, Linear, Recovery, RecoveryEnd, exercised, linear};
 use raftworks_view::words;
 
@@ -32,21 +33,21 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     let (history, groups) = &*view;
     html! {
         <div class="settings verdicts" data-part="verdicts">
-            <section><h3>{ words::verdicts().linearizability }</h3>{ clients(&props.player, history) }</section>
+            <section><h3>{ t!("verdict-linearizability") }</h3>{ clients(&props.player, history) }</section>
             <section>
-                <h3>{ words::verdicts().recovery }</h3>
-                <p class="quiet">{ words::verdicts().recovery_hint }</p>
-                <div class="actions">{ button(words::verdicts().settle, "settle", "", settle) }</div>
+                <h3>{ t!("verdict-recovery") }</h3>
+                <p class="quiet">{ t!("verdict-recovery-hint") }</p>
+                <div class="actions">{ button(t!("verdict-settle"), "settle", "", settle) }</div>
                 <div role="status" data-part="recovery">
                     if let Some(recovery) = &*recovery {
                         { recovered(recovery) }
                     }
                 </div>
             </section>
-            <section><h3>{ words::verdicts().refinement }</h3><Refinement player={props.player.clone()} refining={props.refining.clone()} /></section>
+            <section><h3>{ t!("verdict-refinement") }</h3><Refinement player={props.player.clone()} refining={props.refining.clone()} /></section>
             <section>
-                <h3>{ words::verdicts().coverage }</h3>
-                <p class="quiet">{ words::verdicts().coverage_hint }</p>
+                <h3>{ t!("verdict-coverage") }</h3>
+                <p class="quiet">{ t!("verdict-coverage-hint") }</p>
                 { for groups.iter().map(coverage) }
             </section>
         </div>
@@ -127,8 +128,8 @@ fn Refinement(props: &RefinementProps) -> Html {
     };
     html! {
         <div data-part="refinement">
-            <label class="wait"><input type="checkbox" data-action="refine" checked={props.refining.is_on()} {onchange} />{ words::verdicts().refine }</label>
-            <p class="quiet">{ words::verdicts().refine_hint }</p>
+            <label class="wait"><input type="checkbox" data-action="refine" checked={props.refining.is_on()} {onchange} />{ t!("verdict-refine") }</label>
+            <p class="quiet">{ t!("verdict-refine-hint") }</p>
             <div role="status">
                 if let Some(view) = props.refining.found() {
                     <p class={(!view.departures.is_empty()).then_some("broken")}>{ words::refined(&view) }</p>
@@ -154,7 +155,7 @@ fn coverage(group: &Exercised) -> Html {
                 <li key={name.clone()} class="seen">{ name }{ " " }<b>{ *count }</b></li>
             }) }</ul>
             if missing > 0 {
-                <p class="quiet" lang="en">{ words::verdicts().never.with([&group.missing.join(", ")]) }</p>
+                <p class="quiet" lang="en">{ t!("verdict-never", missing = group.missing.join(", ")) }</p>
             }
         </details>
     }

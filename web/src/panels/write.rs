@@ -3,7 +3,7 @@
 use raftworks_sim::{Action, ReadMode, Selector, ServerId};
 use raftworks_view::Selection;
 use raftworks_view::command::Command;
-use raftworks_view::words;
+use raftworks_view::t;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -28,14 +28,13 @@ const ALL: [RequestKind; 6] = [
 ];
 
 fn label(asks: RequestKind) -> &'static str {
-    let words = words::page();
     match asks {
-        RequestKind::Write => words.ask_write,
-        RequestKind::Read(ReadMode::Index) => words.ask_read,
-        RequestKind::Read(ReadMode::Lease) => words.ask_read_lease,
-        RequestKind::Read(ReadMode::Stale) => words.ask_read_stale,
-        RequestKind::Read(ReadMode::Log) => words.ask_read_log,
-        RequestKind::CompareAndSet => words.ask_compare_and_set,
+        RequestKind::Write => t!("page-ask-write"),
+        RequestKind::Read(ReadMode::Index) => t!("page-ask-read"),
+        RequestKind::Read(ReadMode::Lease) => t!("page-ask-read-lease"),
+        RequestKind::Read(ReadMode::Stale) => t!("page-ask-read-stale"),
+        RequestKind::Read(ReadMode::Log) => t!("page-ask-read-log"),
+        RequestKind::CompareAndSet => t!("page-ask-compare-and-set"),
     }
 }
 
@@ -68,23 +67,24 @@ pub(crate) fn Write(ui: &Ui) -> Html {
             }
         })
     };
-    let words = words::page();
     let (reads, compares) = (
         matches!(*asks, RequestKind::Read(_)),
         *asks == RequestKind::CompareAndSet,
     );
-    let button = to.map_or(words.send.to_owned(), |id| words.to_server.with([&id]));
+    let button = to.map_or(t!("page-send").to_owned(), |id| {
+        t!("page-to-server", server = id)
+    });
     html! {
         <form class="write" data-part="write" {onsubmit}>
-            <label><span class="hidden">{ words.what }</span>
+            <label><span class="hidden">{ t!("page-what") }</span>
                 <select name="ask" {onchange}>
                     { for ALL.into_iter().enumerate().map(|(place, asks)| html! { <option key={place} selected={place == 0}>{ label(asks) }</option> }) }
                 </select></label>
-            <label><span class="hidden">{ words.key }</span>
+            <label><span class="hidden">{ t!("page-key") }</span>
                 <input ref={key.clone()} name="key" size="4" maxlength="32" autocomplete="off" spellcheck="false" placeholder="x" /></label>
-            <label hidden={!compares}>{ words.if_it_is }
-                <input ref={expected.clone()} name="expected" size="5" maxlength="32" placeholder={words::names().nothing} autocomplete="off" spellcheck="false" /></label>
-            <label hidden={reads}>{ "= " }<span class="hidden">{ words.value }</span>
+            <label hidden={!compares}>{ t!("page-if-it-is") }
+                <input ref={expected.clone()} name="expected" size="5" maxlength="32" placeholder={t!("label-nothing")} autocomplete="off" spellcheck="false" /></label>
+            <label hidden={reads}>{ "= " }<span class="hidden">{ t!("page-value") }</span>
                 <input ref={value.clone()} name="value" size="5" maxlength="32" placeholder="7" autocomplete="off" spellcheck="false" /></label>
             <button type="submit" class="button" data-action="send-write">{ button }</button>
         </form>

@@ -10,6 +10,7 @@ use super::Player;
 use raftworks_view::controls::SetupChange;
 use raftworks_view::link::{Link, Source};
 use raftworks_view::scenarios::ScenarioFile;
+use raftworks_view::t;
 use raftworks_view::tree::{Branch, SavedRun, Tree};
 use raftworks_view::verdicts::{Recovery, RecoveryEnd, recovery};
 
@@ -197,7 +198,7 @@ impl Player {
         let (found, moment, stored) = (recovery(run.world(), at), run.moment(), self.stored(&run));
         drop(run);
         if found.end != RecoveryEnd::NoCore {
-            let name = raftworks_view::words::branches().healed.to_owned();
+            let name = t!("branch-healed").to_owned();
             self.0.tree.borrow_mut().fork(name, moment, stored);
             self.act_here(Action::Settle);
         }
@@ -244,7 +245,6 @@ pub(super) mod tests {
     use raftworks_sim::scenario::parse_action;
     use raftworks_view::compare::{CompareView, branches, compare};
     use raftworks_view::link::encode;
-    use raftworks_view::words;
 
     const TEXT: &str = "servers 3\nclient pause 10ms\nuntil 3s\n";
 
@@ -373,11 +373,11 @@ pub(super) mod tests {
         let down = view
             .now
             .iter()
-            .find(|difference| difference.here == words::branches().down)
+            .find(|difference| difference.here == t!("branch-down"))
             .unwrap();
         assert_eq!(
             (down.field, down.there.as_str()),
-            (words::branches().role, "leader")
+            (t!("branch-role"), "leader")
         );
         let same = player.with(|here, _| compare(here, here));
         assert_eq!(
@@ -391,9 +391,6 @@ pub(super) mod tests {
         assert_eq!(list.len(), 2);
         assert!(list[1].current && list[1].depth == 1);
         let (name, at) = list[1].left.clone().unwrap();
-        assert_eq!(
-            (name.as_str(), at / 1_000),
-            (words::branches().original, 800)
-        );
+        assert_eq!((name.as_str(), at / 1_000), (t!("branch-original"), 800));
     }
 }

@@ -1,9 +1,9 @@
 //! Going to the events that the reader finds interesting.
 
 use raftworks_sim::{Brief, Marks, Time};
-use raftworks_view::words;
 
 use super::Player;
+use raftworks_view::t;
 
 /// How far the next interesting event may be from here, or from the scenario's end: where
 /// all goes well, nothing comes for hours.
@@ -46,7 +46,7 @@ impl Player {
         });
         match found {
             Some(number) => self.seek(number + 1),
-            None => self.notify(|| words::player().nothing_ahead.to_owned()),
+            None => self.notify(|| t!("player-nothing-ahead").to_owned()),
         }
     }
 

@@ -10,6 +10,7 @@ use super::{Notice, Player};
 use crate::browser;
 use raftworks_view::embedding::Controls;
 use raftworks_view::link::{self, Embed, Link, LinkError, Source};
+use raftworks_view::t;
 use raftworks_view::tree::Tree;
 use raftworks_view::{scenarios, words};
 
@@ -105,7 +106,7 @@ impl Player {
         let other_engine = link.differs(&run).map(str::to_owned);
         drop(run);
         if let Some(engine) = other_engine {
-            self.notify(move || words::page().made_elsewhere.with([&engine]));
+            self.notify(move || t!("page-made-elsewhere", version = engine));
         }
         self.read_anew();
     }

@@ -3,7 +3,7 @@
 
 use raftworks_sim::Action;
 use raftworks_view::link::{self, Link};
-use raftworks_view::words;
+use raftworks_view::t;
 
 use super::Player;
 
@@ -19,7 +19,7 @@ impl Player {
         });
         let Some(last) = last else { return };
         if has_later {
-            self.branch_off(words::branches().without.with([&last]));
+            self.branch_off(t!("branch-without", action = last));
         }
         let mut run = self.0.run.borrow_mut();
         let taken = run.take_back();

@@ -10,10 +10,12 @@ use raftworks_sim::scenario::Order;
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
 use raftworks_view::broken::{Broken, broken, failure_without};
 use raftworks_view::command::Command;
+use raftworks_view::i18n;
 use raftworks_view::job::{self, News};
 use raftworks_view::link::Source;
 use raftworks_view::rules::{example, rules};
 use raftworks_view::scenarios::chapter;
+use raftworks_view::t;
 use raftworks_view::tree::SavedRun;
 use raftworks_view::{told, words};
 use web_sys::HtmlInputElement;
@@ -83,16 +85,15 @@ fn BreakIt(props: &BreakItProps) -> Html {
 
 /// The same run with the rule: what is said, and where to go from there.
 fn with_it(ui: &Ui, rule: Rule, again: Callback<MouseEvent>, all: Callback<MouseEvent>) -> Html {
-    let words = words::break_it();
     html! {
         <>
             <div class="sentence" data-part="with-the-rule">
-                <h1 class="say">{ words.holds }</h1>
-                <p class="more">{ words::rule_text(rule).sentence }{ " " }{ words.holds_more }</p>
+                <h1 class="say">{ t!("break-it-holds") }</h1>
+                <p class="more">{ words::rule_text(rule).sentence }{ " " }{ t!("break-it-holds-more") }</p>
             </div>
             <div class="do">
-                <button type="button" class="pill" data-does="all-rules" onclick={all}>{ words.all_rules }</button>
-                <button type="button" class="plain" data-does="take-again" onclick={again}>{ words.take_again }</button>
+                <button type="button" class="pill" data-does="all-rules" onclick={all}>{ t!("break-it-all-rules") }</button>
+                <button type="button" class="plain" data-does="take-again" onclick={again}>{ t!("break-it-take-again") }</button>
                 { to_the_course(ui) }
             </div>
         </>
@@ -112,7 +113,7 @@ fn to_the_course(ui: &Ui) -> Html {
     });
     html! {
         if came_from_one {
-            <button type="button" class="plain to-course" data-does="back-to-the-course" onclick={ui.press(Command::Scenario(learn::kept_chapter().key))}>{ words::break_it().back_to_the_course }</button>
+            <button type="button" class="plain to-course" data-does="back-to-the-course" onclick={ui.press(Command::Scenario(learn::kept_chapter().key))}>{ t!("break-it-back-to-the-course") }</button>
         }
     }
 }
@@ -137,7 +138,7 @@ fn play_with(player: &Player, rule: Rule) {
     scenario.steps.retain(|step| step.order != off);
     let speed = scenario.until.0 as f64 / 1_000_000.0 / SECONDS;
     go_back(player);
-    player.play_apart(scenario, words::break_it().holds);
+    player.play_apart(scenario, t!("break-it-holds"));
     player.set_speed(speed);
     player.set_playing(!browser::prefers_reduced_motion());
 }
@@ -196,7 +197,7 @@ struct RulesProps {
 /// All rules by group, and a field to find one by what it says or prevents.
 #[component]
 fn Rules(props: &RulesProps) -> Html {
-    let (ui, words) = (&props.ui, words::break_it());
+    let ui = &props.ui;
     let typed = use_state_eq(String::new);
     let groups = use_view(&ui.player, Pace::Calm, (), |(), run, _| rules(run.world()));
     let oninput = {
@@ -207,11 +208,11 @@ fn Rules(props: &RulesProps) -> Html {
             }
         })
     };
-    let wanted = words::small(typed.trim());
+    let wanted = i18n::fold_case(typed.trim());
     let row = |rule: Rule| {
         let (name, take) = (rule.name(), props.take.clone());
         let text = words::rule_text(rule);
-        let all = words::small(&[text.sentence, text.also, name].join(" "));
+        let all = i18n::fold_case(&[text.sentence, text.also, name].join(" "));
         if !all.contains(&wanted) {
             return None;
         }
@@ -219,7 +220,7 @@ fn Rules(props: &RulesProps) -> Html {
         Some(html! {
             <li key={name}>
                 <span id={["rule-", name].concat()}>{ text.sentence }</span>
-                <button type="button" data-rule={name} aria-describedby={["rule-", name].concat()} {onclick}>{ words::player().take_away }</button>
+                <button type="button" data-rule={name} aria-describedby={["rule-", name].concat()} {onclick}>{ t!("player-take-away") }</button>
             </li>
         })
     };
@@ -237,17 +238,17 @@ fn Rules(props: &RulesProps) -> Html {
     let groups: Vec<Html> = groups.collect();
     let instead = html! {
         <div class="sentence">
-            <h1 class="say">{ words.invitation }</h1>
-            <p class="more">{ words.what_happens }</p>
+            <h1 class="say">{ t!("break-it-invitation") }</h1>
+            <p class="more">{ t!("break-it-what-happens") }</p>
         </div>
     };
     html! {
         <>
             <Words ui={ui.clone()} {instead} />
             <section class="facts rules" data-part="rules">
-                <label class="find-rule">{ icon(Icon::Find) }<input type="search" placeholder={words.find} aria-label={words.find} value={(*typed).clone()} {oninput} /></label>
+                <label class="find-rule">{ icon(Icon::Find) }<input type="search" placeholder={t!("break-it-find")} aria-label={t!("break-it-find")} value={(*typed).clone()} {oninput} /></label>
                 if groups.is_empty() {
-                    <p class="more">{ words.none }</p>
+                    <p class="more">{ t!("break-it-none") }</p>
                 }
                 { for groups }
             </section>
@@ -303,7 +304,6 @@ impl Search {
 #[component]
 fn Missing(props: &MissingProps) -> Html {
     let (ui, player, rule) = (&props.ui, &props.ui.player, props.rule);
-    let words = words::break_it();
     let search = use_mut_ref(|| None::<Search>);
     let turn = use_mut_ref(|| 0_u32);
     let update = use_force_update();
@@ -312,7 +312,7 @@ fn Missing(props: &MissingProps) -> Html {
         [&scenario.title, &scenario.about].map(|text| told(run.world(), text))
     });
     let title = if about[0].is_empty() {
-        words.your_own
+        t!("break-it-your-own")
     } else {
         &about[0]
     };
@@ -401,12 +401,14 @@ fn Missing(props: &MissingProps) -> Html {
     let state = search.borrow();
     let progress = match &*state {
         None | Some(Search::Found(_)) => Html::default(),
-        Some(Search::Failed) => html! { <p class="more" role="status">{ words.not_found }</p> },
+        Some(Search::Failed) => {
+            html! { <p class="more" role="status">{ t!("break-it-not-found") }</p> }
+        }
         Some(Search::Works { tried, .. }) => {
             let tried: u64 = tried.iter().flatten().sum();
             html! {
-                <p class="more" role="status" data-part="searching">{ words.searching.with([&tried]) }{ " " }
-                    <button type="button" class="plain" data-does="cancel-search" onclick={cancel}>{ words::player().cancel }</button></p>
+                <p class="more" role="status" data-part="searching">{ t!("break-it-searching", count = tried) }{ " " }
+                    <button type="button" class="plain" data-does="cancel-search" onclick={cancel}>{ t!("player-cancel") }</button></p>
             }
         }
     };
@@ -417,9 +419,9 @@ fn Missing(props: &MissingProps) -> Html {
         <>
             { sentence }
             <div class="do">
-                <button type="button" class="pill" data-does="put-back" onclick={put_back}>{ words.put_back }</button>
+                <button type="button" class="pill" data-does="put-back" onclick={put_back}>{ t!("break-it-put-back") }</button>
                 if may_look {
-                    <button type="button" class="plain" data-does="another-way" onclick={look.reform(drop)}>{ if is_found { words.in_your_cluster } else { words.another_way } }</button>
+                    <button type="button" class="plain" data-does="another-way" onclick={look.reform(drop)}>{ if is_found { t!("break-it-in-your-cluster") } else { t!("break-it-another-way") } }</button>
                 }
                 { to_the_course(ui) }
             </div>

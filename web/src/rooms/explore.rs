@@ -5,9 +5,11 @@ use std::rc::Rc;
 
 use raftworks_sim::why::Question;
 use raftworks_view::Selection;
+use raftworks_view::i18n;
 use raftworks_view::inspector::About;
 use raftworks_view::page::{Change, Panel, TABS};
 use raftworks_view::report::Reporter;
+use raftworks_view::t;
 use raftworks_view::why::AnswerView;
 use raftworks_view::words;
 use yew::prelude::*;
@@ -39,17 +41,17 @@ pub fn Explore(ui: &Ui) -> Html {
     }
     let body = match lazy {
         Some(lazy) => (lazy.panel)(ui),
-        None => html! { <p class="quiet" role="status">{ words::page().loading }</p> },
+        None => html! { <p class="quiet" role="status">{ t!("page-loading") }</p> },
     };
     html! {
         <section ref={column} class="facts" data-panel={page.panel.key()}>
-            <button type="button" class="lower" data-does="lower-sheet" aria-label={words::page().close} onclick={ui.change(Change::LowerSheet)}>{ icon(Icon::Cross) }</button>
+            <button type="button" class="lower" data-does="lower-sheet" aria-label={t!("page-close")} onclick={ui.change(Change::LowerSheet)}>{ icon(Icon::Cross) }</button>
             if is_tab {
                 { tabs(ui) }
             } else {
                 <div class="panel-title">
                     <h2>{ words::panel(page.panel, page.selection) }</h2>
-                    <button type="button" data-does="close-panel" aria-label={words::page().close} onclick={ui.change(Change::Panel(Panel::default()))}>{ icon(Icon::Cross) }</button>
+                    <button type="button" data-does="close-panel" aria-label={t!("page-close")} onclick={ui.change(Change::Panel(Panel::default()))}>{ icon(Icon::Cross) }</button>
                 </div>
             }
             <div class="panel-body">{ body }</div>
@@ -63,7 +65,7 @@ pub fn Explore(ui: &Ui) -> Html {
 fn tabs(ui: &Ui) -> Html {
     let chosen = ui.page.panel;
     html! {
-        <div class="tabs" role="tablist" aria-label={words::player().panels}>
+        <div class="tabs" role="tablist" aria-label={t!("player-panels")}>
             { for TABS.into_iter().map(|panel| html! {
                 <button type="button" role="tab" key={panel.key()} data-tab={panel.key()} aria-selected={(panel == chosen).to_string()}
                     onclick={ui.change(Change::Panel(panel))}>{ words::panel(panel, Selection::Nothing) }</button>
@@ -127,7 +129,7 @@ fn fields(about: &About) -> Html {
 }
 
 fn one(ui: &Ui, question: Question) -> Html {
-    let label = words::why().asked.with([&words::question(question)]);
+    let label = t!("why-asked", question = words::question(question));
     let is_open = ui.page.question == Some(question);
     let next = if is_open { None } else { Some(question) };
     html! {
@@ -172,7 +174,7 @@ pub fn Answer(props: &AnswerProps) -> Html {
                         player.pause();
                         player.seek(number + 1);
                     });
-                    html! { <button type="button" class="moment" title={words::why().go} {onclick}>{ words::time(time) }</button> }
+                    html! { <button type="button" class="moment" title={t!("why-go")} {onclick}>{ i18n::time(time) }</button> }
                 });
                 html! {
                     <li key={place}>{ &sentence.text }{ " " }

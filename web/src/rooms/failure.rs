@@ -6,9 +6,9 @@ use std::rc::Rc;
 
 use raftworks_sim::Run;
 use raftworks_view::broken::Broken;
+use raftworks_view::i18n::{self, Language};
 use raftworks_view::page::Room;
 use raftworks_view::time_bar::Step;
-use raftworks_view::words::{self, Language};
 use yew::prelude::*;
 
 use crate::player::{Pace, Player};
@@ -60,7 +60,7 @@ impl Known {
                 .is_some_and(|next| next > run.scenario().until)
         };
         let is_over = !latest.modified().is_empty() && has_ended();
-        let about = (player.generation(), failed, is_over, words::language());
+        let about = (player.generation(), failed, is_over, i18n::language());
         if self.about != Some(about) {
             self.about = Some(about);
             let may_be = failed > 0 || is_over;

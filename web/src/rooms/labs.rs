@@ -10,6 +10,7 @@ use raftworks_view::labs::{
 };
 use raftworks_view::link::recall;
 use raftworks_view::page::{Change, Room};
+use raftworks_view::t;
 use raftworks_view::words;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
@@ -81,7 +82,7 @@ fn Laboratory(props: &LaboratoryProps) -> Html {
     let (ui, lab, words) = (&props.ui, &props.lab, words::labs());
     html! {
         <>
-            <section class="words" aria-label={words::player().words}>
+            <section class="words" aria-label={t!("player-words")}>
                 <div class="where">{ questions(ui, lab.question) }<span>{ words.yours }</span></div>
                 <div class="sentence" data-part="sentence" aria-live="polite">
                     { headline(&lab.headline) }

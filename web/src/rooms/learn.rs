@@ -5,6 +5,7 @@ use raftworks_sim::{MarkKind, Rule, Run, World};
 use raftworks_view::command::{Command, Move};
 use raftworks_view::page::{Change, Room};
 use raftworks_view::scenarios::{self, ScenarioFile, chapter, chapter_file};
+use raftworks_view::t;
 use raftworks_view::words;
 use yew::prelude::*;
 
@@ -123,15 +124,14 @@ pub fn Learn(props: &LearnProps) -> Html {
             browser::store(CHAPTER, next);
         }
     });
-    let words = words::player();
     let outcome = html! { <BetOutcome player={player.clone()} /> };
     html! {
             <Words ui={ui.clone()} after={outcome}>
                 <Prompt player={player.clone()} has_picture=true />
                 if asked.is_left {
-                    <p class="more dare">{ words.you_took_over }</p>
+                    <p class="more dare">{ t!("player-you-took-over") }</p>
                     <div class="do">
-                        <button type="button" class="pill" data-does="undo" onclick={ui.press(Command::Time(Move::Undo))}>{ words.back_to_the_chapter }</button>
+                        <button type="button" class="pill" data-does="undo" onclick={ui.press(Command::Time(Move::Undo))}>{ t!("player-back-to-the-chapter") }</button>
                     </div>
                 }
                 if asked.remember {
@@ -143,21 +143,20 @@ pub fn Learn(props: &LearnProps) -> Html {
 
 /// After the last sentence: the next chapter, and what would go wrong without its rule.
 fn end(ui: &Ui, next: Option<&'static str>, rule: Option<Rule>) -> Html {
-    let words = words::player();
     let next = next.and_then(scenarios::find);
     html! {
         <div class="do">
             if let Some(file) = next {
-                <button type="button" class="pill" data-does="next-chapter" onclick={ui.press(Command::Scenario(file.key))}>{ words.next_chapter.with([&file.title()]) }</button>
+                <button type="button" class="pill" data-does="next-chapter" onclick={ui.press(Command::Scenario(file.key))}>{ t!("player-next-chapter", title = file.title()) }</button>
             } else {
-                <button type="button" class="pill" data-does="explore" onclick={ui.change(Change::Room(Room::Explore))}>{ words.explore }</button>
+                <button type="button" class="pill" data-does="explore" onclick={ui.change(Change::Room(Room::Explore))}>{ t!("player-explore") }</button>
             }
             if let Some(rule) = rule {
-                <button type="button" class="plain" data-does="take-away" onclick={ui.press(Command::TakeAway(rule))}>{ words.take_the_rule_away }</button>
+                <button type="button" class="plain" data-does="take-away" onclick={ui.press(Command::TakeAway(rule))}>{ t!("player-take-the-rule-away") }</button>
             }
-            <button type="button" class="plain" data-does="once-more" onclick={ui.press(Command::Restart { fresh: false })}>{ words.once_more }</button>
+            <button type="button" class="plain" data-does="once-more" onclick={ui.press(Command::Restart { fresh: false })}>{ t!("player-once-more") }</button>
             if let Some(rule) = rule {
-                <p class="quiet">{ words.the_rule.with([&words::rule_text(rule).sentence]) }</p>
+                <p class="quiet">{ t!("player-the-rule", rule = words::rule_text(rule).sentence) }</p>
             }
         </div>
     }

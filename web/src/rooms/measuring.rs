@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use raftworks_view::charts::Chart;
 use raftworks_view::job::{Measures, work};
+use raftworks_view::t;
 use raftworks_view::words;
 use web_sys::Element;
 use yew::prelude::*;
@@ -179,7 +180,7 @@ pub(super) fn told(
     let words = words::measuring();
     let label = if is_ended { words.go_on } else { words.stop };
     html! {
-        <section class="words" aria-label={words::player().words}>
+        <section class="words" aria-label={t!("player-words")}>
             <div class="where">
                 { questions(ui, answer.question) }
                 <span>{ answer.far }</span>

@@ -7,6 +7,7 @@ use std::rc::Rc;
 use raftworks_sim::{PROTECTIONS, Protection, Run, Scenario, Time};
 use raftworks_view::command::Command;
 use raftworks_view::page::{Change, Room};
+use raftworks_view::t;
 use raftworks_view::threats::{
     Attacker, FIRST, Outcome, THREATS, Tested, Threat, Trial, missing, played, try_out, view,
 };
@@ -129,7 +130,7 @@ fn Threats(ui: &Ui) -> Html {
     let is_caught = outcome.is_some_and(|trial| trial.outcome == Outcome::Caught);
     html! {
         <>
-            <section class="words" aria-label={words::player().words}>
+            <section class="words" aria-label={t!("player-words")}>
                 <div class="where">{ questions(ui, words.question) }<span>{ words.protections.of(protection) }</span></div>
                 if let Some(about) = &about {
                     <div class="sentence" data-part="sentence" aria-live="polite">

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use raftworks_sim::{Action, Run, RunAction, Scenario, Time};
 use raftworks_view::command::Command;
 use raftworks_view::pace::Pace as Speed;
+use raftworks_view::t;
 use raftworks_view::words::{self};
 use raftworks_view::worlds::{
     App, Fact, ORDER, Outcome, Row, WorldsView, cues, draw, outcome, speed, view,
@@ -116,7 +117,7 @@ fn Worlds(ui: &Ui) -> Html {
             if *has_caption {
                 <Words ui={ui.clone()} />
             } else {
-                <section class="words" aria-label={words::player().words}>
+                <section class="words" aria-label={t!("player-words")}>
                     <div class="where">{ questions(ui, words.question) }{ choice }</div>
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(said) }

@@ -5,10 +5,11 @@ use std::rc::Rc;
 
 use raftworks_view::Selection;
 use raftworks_view::command::{Command, Offer, next_write, offers, verbs};
+use raftworks_view::command_name;
 use raftworks_view::gate::Gate;
 use raftworks_view::page::{Change, Panel, Projection, Room};
 use raftworks_view::situation::what;
-use raftworks_view::words;
+use raftworks_view::t;
 use yew::prelude::*;
 
 use super::icons::{Icon, icon};
@@ -52,15 +53,13 @@ pub fn Cluster(props: &ClusterProps) -> Html {
         page.selection,
         |selection, run, _| verbs(run.world(), *selection),
     );
-    let cluster = |words: &raftworks_view::words::Commands| {
-        vec![
-            words.partition,
-            words.reconnect,
-            words.links,
-            words.members,
-            words.options,
-        ]
-    };
+    let cluster = [
+        command_name!("command-partition"),
+        command_name!("command-reconnect"),
+        command_name!("command-links"),
+        command_name!("command-members"),
+        command_name!("command-options"),
+    ];
     html! {
         <Picture player={ui.player.clone()} {looks} select={ui.select()}>
             if !page.is_lecture && !page.is_embed() {
@@ -68,7 +67,7 @@ pub fn Cluster(props: &ClusterProps) -> Html {
             }
             if is_free {
                 <Reader ..ui.clone() />
-                { menu(ui, "cluster-menu on bl up", words::player().cluster, html! { <>{ words::player().cluster }{ icon(Icon::Down) }</> }, &offers(cluster)) }
+                { menu(ui, "cluster-menu on bl up", t!("player-cluster"), html! { <>{ t!("player-cluster") }{ icon(Icon::Down) }</> }, &offers(&cluster)) }
                 { projections(ui) }
             }
             if let Some(gate) = &page.gate {
@@ -76,7 +75,7 @@ pub fn Cluster(props: &ClusterProps) -> Html {
             } else if page.side.is_some() {
                 { sides(ui) }
             } else if !verbs.is_empty() && page.has_verbs() {
-                <div key="verbs" class="on verbs" data-at="selection" data-part="verbs" role="group" aria-label={words::player().verbs}>
+                <div key="verbs" class="on verbs" data-at="selection" data-part="verbs" role="group" aria-label={t!("player-verbs")}>
                     { for verbs.iter().map(|offer| item(ui, offer)) }
                     <hr />
                     { item(ui, &more(page.selection)) }
@@ -128,7 +127,7 @@ fn Asked(props: &AskedProps) -> Html {
 /// Everything else that can be done to it.
 pub fn more(selection: Selection) -> Offer {
     Offer {
-        name: words::player().more.to_owned(),
+        name: t!("player-more").to_owned(),
         also: "",
         english: String::new(),
         key: "↵",
@@ -152,7 +151,7 @@ fn Properties(ui: &Ui) -> Html {
     match violated {
         None => html! {
             <button type="button" class="on tr chip" data-does="properties" onclick={ui.change(Change::Panel(Panel::Properties))}>
-                { icon(Icon::Check) }{ words::player().hold.with([&all]) }
+                { icon(Icon::Check) }{ t!("player-hold", count = all) }
             </button>
         },
         Some((name, event)) => {
@@ -163,7 +162,7 @@ fn Properties(ui: &Ui) -> Html {
             });
             html! {
                 <button type="button" class="on tr chip is-bad" data-part="violation" {onclick}>
-                    { icon(Icon::Cross) }{ words::player().is_violated.with([&name]) }
+                    { icon(Icon::Cross) }{ t!("player-is-violated", property = name) }
                 </button>
             }
         }
@@ -185,8 +184,8 @@ pub fn Reader(ui: &Ui) -> Html {
         to: None,
     };
     let label = match waits {
-        Some(waits) => words::player().you_wait.with([waits]),
-        None => words::player().you_write.with([key, value]),
+        Some(waits) => t!("player-you-wait", request = waits),
+        None => t!("player-you-write", key, value),
     };
     let command = if waits.is_some() {
         Command::Page(Change::Select(Selection::Client(0)))
@@ -207,11 +206,10 @@ pub fn projections(ui: &Ui) -> Html {
                 onclick={ui.change(Change::Projection(projection))}>{ name }</button>
         }
     };
-    let words = words::player();
     html! {
-        <div class="on br two" role="group" aria-label={words.drawn_as}>
-            { one(Projection::Ring, words.ring) }
-            { one(Projection::Sequence, words.sequence) }
+        <div class="on br two" role="group" aria-label={t!("player-drawn-as")}>
+            { one(Projection::Ring, t!("player-ring")) }
+            { one(Projection::Sequence, t!("player-sequence")) }
         </div>
     }
 }
@@ -219,7 +217,6 @@ pub fn projections(ui: &Ui) -> Html {
 /// While a partition is drawn: which servers are on one side, and the button that cuts.
 fn sides(ui: &Ui) -> Html {
     let side = ui.page.side.clone().unwrap_or_default();
-    let words = words::player();
     let group = side.iter().map(|&id| raftworks_sim::Selector::Server(id));
     let cut = raftworks_sim::Action::Partition(vec![
         group.collect(),
@@ -233,15 +230,15 @@ fn sides(ui: &Ui) -> Html {
     });
     let names: Vec<String> = side.iter().map(|id| format!("S{id}")).collect();
     let told = if side.is_empty() {
-        words.choose_sides.to_owned()
+        t!("player-choose-sides").to_owned()
     } else {
-        words.one_side.with([&names.join(", ")])
+        t!("player-one-side", servers = names.join(", "))
     };
     html! {
-        <div class="on sides" data-part="sides" role="group" aria-label={words.choose_sides}>
+        <div class="on sides" data-part="sides" role="group" aria-label={t!("player-choose-sides")}>
             <p aria-live="polite">{ told }</p>
-            <button type="button" class="pill" data-does="cut-sides" disabled={side.is_empty()} {onclick}>{ words.cut }</button>
-            <button type="button" class="plain" data-does="cancel-sides" onclick={ui.change(Change::EndPartition)}>{ words.cancel }</button>
+            <button type="button" class="pill" data-does="cut-sides" disabled={side.is_empty()} {onclick}>{ t!("player-cut") }</button>
+            <button type="button" class="plain" data-does="cancel-sides" onclick={ui.change(Change::EndPartition)}>{ t!("player-cancel") }</button>
         </div>
     }
 }

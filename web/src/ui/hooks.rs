@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::browser::Resized;
 use crate::player::{Pace, Player, Playhead};
-use raftworks_view::words::{self, Language};
+use raftworks_view::i18n::{self, Language};
 
 /// Shows a view-model of the player: made anew when something changed, rendered
 /// only when it is different.
@@ -61,13 +61,13 @@ pub fn use_words(player: &Player) {
 fn use_refresh(player: &Player, pace: Pace, is_stale: Rc<dyn Fn() -> bool>) {
     let update = use_force_update();
     // Words that no view-model has are to change with the language, too.
-    let language = words::language();
+    let language = i18n::language();
     let latest = use_mut_ref(|| None::<(Language, Rc<dyn Fn() -> bool>)>);
     *latest.borrow_mut() = Some((language, is_stale));
     use_effect_with(player.clone(), move |player| {
         let refresh = move |_: u64| {
             let latest = latest.borrow().clone();
-            if latest.is_some_and(|(said, is_stale)| said != words::language() || is_stale()) {
+            if latest.is_some_and(|(said, is_stale)| said != i18n::language() || is_stale()) {
                 update.force_update();
             }
         };

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use raftworks_sim::{Action, Invitation, ServerId, World};
 use raftworks_view::command::verb_of;
 use raftworks_view::picture::Topic;
+use raftworks_view::t;
 use raftworks_view::words;
 use yew::prelude::*;
 
@@ -79,18 +80,17 @@ pub fn Prompt(props: &PromptProps) -> Html {
         [server] if !props.has_picture && !bets => Some(it.action.clone().aimed_at(server)),
         _ => None,
     });
-    let words = words::player();
     let skip = {
         let player = player.clone();
         Callback::from(move |_: MouseEvent| player.just_show())
     };
     html! {
         <>
-            <p class="more dare">{ if *bets { words.place_your_bet } else { words.your_turn } }</p>
+            <p class="more dare">{ if *bets { t!("player-place-your-bet") } else { t!("player-your-turn") } }</p>
             if let Some(action) = action {
                 { action_button(player, action) }
             }
-            <p class="do"><Invited player={player.clone()} in_a_row=true /><button type="button" class="plain" data-does="just-show-me" onclick={skip}>{ words.just_show_me }</button></p>
+            <p class="do"><Invited player={player.clone()} in_a_row=true /><button type="button" class="plain" data-does="just-show-me" onclick={skip}>{ t!("player-just-show-me") }</button></p>
         </>
     }
 }
@@ -139,7 +139,7 @@ pub fn Invited(InvitedProps { player, in_a_row }: &InvitedProps) -> Html {
         let action = action.clone().map(|action| action.aimed_at(id));
         let label = action
             .as_ref()
-            .map_or_else(|| words::player().bet_on.with([&id]), verb_of);
+            .map_or_else(|| t!("player-bet-on", server = id), verb_of);
         let part = if action.is_some() { "invited" } else { "bet" };
         let player = player.clone();
         let onclick = Callback::from(move |_: MouseEvent| match &action {

@@ -7,11 +7,12 @@ use std::rc::Rc;
 
 use raftworks_sim::{Run, ServerId, World};
 use raftworks_view::Selection;
+use raftworks_view::i18n::{self, Language};
 use raftworks_view::picture::layout::Side;
 use raftworks_view::picture::{
     Drawn, Imagined, Layout, Look, Painter, Point, Room, clients_of, nearest, poses,
 };
-use raftworks_view::words::{self, Language};
+use raftworks_view::t;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -165,8 +166,8 @@ pub fn Picture(props: &PictureProps) -> Html {
         })
     };
     html! {
-        <section class="picture" data-part="picture" role="group" ref={surface.place.clone()} aria-label={words::stage().cluster}>
-            <svg ref={surface.drawing.clone()} class="cluster" role="group" aria-label={words::stage().cluster} {onclick} {onkeydown} {onfocusin}></svg>
+        <section class="picture" data-part="picture" role="group" ref={surface.place.clone()} aria-label={t!("cluster-cluster")}>
+            <svg ref={surface.drawing.clone()} class="cluster" role="group" aria-label={t!("cluster-cluster")} {onclick} {onkeydown} {onfocusin}></svg>
             { props.children.clone() }
         </section>
     }
@@ -184,7 +185,7 @@ impl Surface {
             event: run.moment(),
             size,
             looks: Rc::clone(&self.looks.borrow()),
-            language: words::language(),
+            language: i18n::language(),
         };
         let world = run.world();
         let mut has_moved = false;

@@ -10,6 +10,7 @@ use yew::prelude::*;
 use super::{button, use_view};
 use crate::browser;
 use crate::player::{Pace, Player};
+use raftworks_view::t;
 use raftworks_view::{self as view, words};
 
 /// The question of this moment, if there is one. Its text is the story's. The
@@ -50,7 +51,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
     let choices = texts.iter().enumerate();
     html! {
         <div ref={place} class="question-place">
-            <div class="question" data-part="question" role="group" aria-label={words::editor().prediction}>
+            <div class="question" data-part="question" role="group" aria-label={t!("editor-prediction")}>
                 <div class="choices">
                     { for choices.map(|(place, text)| choice(player, question, place, text, *chosen)) }
                 </div>
@@ -63,7 +64,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
                 </div>
                 if chosen.is_some() && !goes_on {
                     <div class="actions">
-                        { button(words::editor().go_on, "go-on", words::editor().go_on_title, {
+                        { button(t!("editor-continue"), "go-on", t!("editor-continue-title"), {
                             let player = player.clone();
                             Callback::from(move |()| player.play())
                         }) }

@@ -1,15 +1,14 @@
 //! The status bar: progress of downloads and replays.
 
-use raftworks_view::words;
 use yew::prelude::*;
 
 use super::{Ui, use_view};
 use crate::player::Pace;
+use raftworks_view::t;
 
 /// Floats above the player while a module downloads or a link is replayed.
 #[component]
 pub fn StatusBar(ui: &Ui) -> Html {
-    let words = words::page();
     let player = ui.player.clone();
     let status = use_view(&ui.player, Pace::Frame, player.clone(), |player, _, _| {
         (player.downloads(), player.replay_progress())
@@ -19,14 +18,14 @@ pub fn StatusBar(ui: &Ui) -> Html {
     html! {
         <div class="status-bar" role="status">
             if downloads.retrying > 0 {
-                <p data-part="download-failed">{ words.load_failed }</p>
+                <p data-part="download-failed">{ t!("page-load-failed") }</p>
             } else if downloads.pending > 0 {
-                <p data-part="loading">{ words.loading }</p>
+                <p data-part="loading">{ t!("page-loading") }</p>
             }
             if let Some(percent) = progress {
                 <p data-part="replaying" aria-live="off">
-                    <span>{ words.replaying.with([&percent]) }</span>
-                    <button type="button" data-does="cancel-replay" onclick={cancel}>{ words.cancel }</button>
+                    <span>{ t!("page-replaying", percent) }</span>
+                    <button type="button" data-does="cancel-replay" onclick={cancel}>{ t!("page-cancel") }</button>
                 </p>
             }
         </div>

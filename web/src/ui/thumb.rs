@@ -4,7 +4,7 @@
 use raftworks_view::Selection;
 use raftworks_view::command::verbs;
 use raftworks_view::page::{Change, Panel, Room};
-use raftworks_view::words;
+use raftworks_view::t;
 use yew::prelude::*;
 
 use super::cluster::{Reader, more};
@@ -29,12 +29,12 @@ pub fn Thumb(ui: &Ui) -> Html {
         return html! {
             <div class="thumb">
                 <Reader ..ui.clone() />
-                <button type="button" data-does="panels" onclick={ui.change(Change::Panel(Panel::Logs))}>{ words::player().logs }</button>
+                <button type="button" data-does="panels" onclick={ui.change(Change::Panel(Panel::Logs))}>{ t!("player-logs") }</button>
             </div>
         };
     }
     html! {
-        <div class="thumb" role="group" aria-label={words::player().verbs}>
+        <div class="thumb" role="group" aria-label={t!("player-verbs")}>
             { for verbs.iter().take(3).map(|offer| item(ui, offer)) }
             { item(ui, &more(page.selection)) }
         </div>

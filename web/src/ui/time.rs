@@ -6,6 +6,8 @@ use std::rc::Rc;
 
 use raftworks_sim::Run;
 use raftworks_view::fixed::tenths;
+use raftworks_view::i18n;
+use raftworks_view::t;
 use raftworks_view::time_bar::{Step, beat_at, draw};
 use raftworks_view::timeline::Chart;
 use raftworks_view::words;
@@ -55,7 +57,7 @@ pub fn Time(props: &TimeProps) -> Html {
                 Rc::clone(&view),
                 width,
                 Rc::clone(&props.steps),
-                words::language(),
+                i18n::language(),
             ),
         );
         use_effect_with(key, move |(view, width, steps, _)| {
@@ -73,11 +75,11 @@ pub fn Time(props: &TimeProps) -> Html {
     };
     let scrub = use_scrubbing(player, &bar, view.whole_us, &named);
     let (time_us, sentence) = &*now;
-    let spoken = format!("{}. {sentence}", words::time(*time_us));
+    let spoken = format!("{}. {sentence}", i18n::time(*time_us));
     let onkeydown = keys(player, view.whole_us);
     html! {
         <div class="time">
-            <div class="bar" ref={bar} data-part="bar" role="slider" tabindex="0" aria-label={words::player().bar} aria-valuemin={(view.start_us / 1_000).to_string()}
+            <div class="bar" ref={bar} data-part="bar" role="slider" tabindex="0" aria-label={t!("player-bar")} aria-valuemin={(view.start_us / 1_000).to_string()}
                 aria-valuemax={(view.whole_us / 1_000).to_string()} aria-valuenow={(time_us / 1_000).to_string()} aria-valuetext={spoken}
                 onpointerdown={scrub.0} onpointermove={scrub.1} onpointerup={scrub.2.clone()} onpointercancel={scrub.2} {onkeydown}>
                 <svg aria-hidden="true" viewBox={format!("0 0 {} {HIGH}", width.max(1.0))}>

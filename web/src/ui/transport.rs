@@ -1,6 +1,8 @@
 //! The transport controls: back, play, forward, the time, and how fast it passes.
 
 use raftworks_view::command::{Command, Move};
+use raftworks_view::i18n;
+use raftworks_view::t;
 use raftworks_view::words;
 use yew::prelude::*;
 
@@ -19,14 +21,13 @@ pub fn Transport(ui: &Ui) -> Html {
         |player, _, head| (head.playing, player.pace(), player.waits()),
     );
     let time = use_view(&ui.player, Pace::Calm, (), |(), _, head| {
-        words::time(head.time_us)
+        i18n::time(head.time_us)
     });
     let (playing, pace, waits) = *head;
-    let words = words::player();
     let (label, sign) = if playing {
-        (words.pause, Icon::Pause)
+        (t!("player-pause"), Icon::Pause)
     } else {
-        (words.play, Icon::Play)
+        (t!("player-play"), Icon::Play)
     };
     let button = |name: &'static str, label: &'static str, sign: Icon, to: Move| {
         html! {
@@ -34,11 +35,11 @@ pub fn Transport(ui: &Ui) -> Html {
         }
     };
     html! {
-        <div class="transport" role="group" aria-label={words.transport}>
-            { button("back", words.back, Icon::Back, Move::Back) }
+        <div class="transport" role="group" aria-label={t!("player-transport")}>
+            { button("back", t!("player-back"), Icon::Back, Move::Back) }
             <button type="button" class={classes!("play", waits.then_some("waits"))} data-does="play" aria-label={label} title={label}
                 onclick={ui.press(Command::Time(Move::Toggle))}>{ icon(sign) }</button>
-            { button("forward", words.forward, Icon::Forward, Move::Forward) }
+            { button("forward", t!("player-forward"), Icon::Forward, Move::Forward) }
             <p class="clock"><b data-part="clock">{ &*time }</b>{ pace_menu(ui, pace, playing) }</p>
         </div>
     }
@@ -47,7 +48,6 @@ pub fn Transport(ui: &Ui) -> Html {
 /// How fast time passes, if it does; opened, the paces that there are.
 fn pace_menu(ui: &Ui, pace: raftworks_view::pace::Pace, playing: bool) -> Html {
     use raftworks_view::pace::{FIXED, Pace, SLIDER_STEPS, slider_of, speed_of};
-    let words = words::player();
     let choose = |to: Pace| {
         let player = ui.player.clone();
         Callback::from(move |_: MouseEvent| {
@@ -73,17 +73,17 @@ fn pace_menu(ui: &Ui, pace: raftworks_view::pace::Pace, playing: bool) -> Html {
     let now = if playing {
         words::pace(pace)
     } else {
-        words::picture().paused.to_owned()
+        t!("picture-paused").to_owned()
     };
     html! {
         <details class="menu pace up" data-menu="pace">
-            <summary title={words.pace}>{ now }</summary>
+            <summary title={t!("player-pace")}>{ now }</summary>
             <div class="verbs">
                 { one(Pace::Reading) }
                 { for FIXED.into_iter().map(|speed| one(Pace::Fixed(speed))) }
-                <label><span class="hidden">{ words.pace }</span>
+                <label><span class="hidden">{ t!("player-pace") }</span>
                     <input type="range" min="0" max={SLIDER_STEPS.to_string()} value={slider_of(speed).to_string()}
-                        aria-valuetext={words::speed(speed)} {oninput} /></label>
+                        aria-valuetext={i18n::speed(speed)} {oninput} /></label>
             </div>
         </details>
     }

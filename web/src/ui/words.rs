@@ -2,8 +2,10 @@
 //! answered to it.
 
 use raftworks_view::command::{Command, Offer, offers};
+use raftworks_view::command_name;
 use raftworks_view::narration::{Audience, Narration, Piece, narration};
 use raftworks_view::page::Room;
+use raftworks_view::t;
 use raftworks_view::words::{self, Shape};
 use raftworks_view::{HeaderView, scenarios};
 use yew::prelude::*;
@@ -62,7 +64,7 @@ pub fn Words(props: &WordsProps) -> Html {
     let (narration, header, key, (notice, finding)) = &*view;
     let is_free = ui.page.room == Room::Explore && !ui.page.is_lecture && !ui.page.is_embed();
     html! {
-        <section class="words" aria-label={words::player().words}>
+        <section class="words" aria-label={t!("player-words")}>
             if !ui.page.is_lecture {
                 { place(ui, header, *key) }
             }
@@ -90,10 +92,10 @@ pub fn notices(player: &Player, notice: Option<&str>, finding: Option<&str>) -> 
         <div aria-live="assertive">
             if let Some(notice) = notice {
                 <p class="notice" data-part="notice">{ notice }
-                    <button type="button" aria-label={words::page().close} onclick={dismiss}>{ icon(Icon::Cross) }</button></p>
+                    <button type="button" aria-label={t!("page-close")} onclick={dismiss}>{ icon(Icon::Cross) }</button></p>
             }
             if let Some(finding) = finding {
-                <p class="notice" data-part="finding">{ words::page().stopped.with([&finding]) }</p>
+                <p class="notice" data-part="finding">{ t!("page-stopped", finding) }</p>
             }
         </div>
     }
@@ -101,21 +103,28 @@ pub fn notices(player: &Player, notice: Option<&str>, finding: Option<&str>) -> 
 
 /// Where the reader is, and what can be done with that: the title opens the menu.
 fn place(ui: &Ui, header: &HeaderView, key: Option<&'static str>) -> Html {
-    let words = words::player();
     let is_told = ui.page.room == Room::Learn;
     let chapter = key.and_then(scenarios::chapter).filter(|_| is_told);
     let aside = match (&header.modified, chapter) {
         (Some(mark), _) => mark.clone(),
-        (None, Some(number)) => words.chapter.with([&number, &scenarios::chapters()]),
-        (None, None) => words.seed.with([&header.seed]),
+        (None, Some(number)) => t!(
+            "player-chapter",
+            chapter = number,
+            chapters = scenarios::chapters()
+        ),
+        (None, None) => t!("player-seed", seed = header.seed),
     };
     let title = if header.title.is_empty() {
-        words.own_scenario
+        t!("player-own-scenario")
     } else {
         &header.title
     };
-    let items: Vec<Offer> =
-        offers(|words| vec![words.contents, words.again, words.other_timing, words.edit]);
+    let items: Vec<Offer> = offers(&[
+        command_name!("command-contents"),
+        command_name!("command-again"),
+        command_name!("command-other-timing"),
+        command_name!("command-edit"),
+    ]);
     let summary = html! { <><b>{ title }</b>{ icon(Icon::Down) }</> };
     html! {
         <div class="where" data-part="where">

@@ -4,7 +4,7 @@ use crate::words::commands::named;
 use crate::words::labs::{Labs, Measures};
 use crate::words::text::text;
 
-pub(super) const LABS: Labs = Labs {
+pub(in crate::words) const LABS: Labs = Labs {
     title: "Wie viele dürfen ausfallen?",
     yours: "dein Cluster, jetzt",
     any_one_may_fail: text("Von {0} Servern darf jeder ausfallen, aber nur einer."),

@@ -1,19 +1,8 @@
-//! English.
+//! English texts of the labs.
 
-pub(super) mod broken;
-pub(super) mod controls;
-pub(super) mod events;
-pub(super) mod explanations;
 pub(super) mod labs;
 pub(super) mod measuring;
-pub(super) mod options;
-pub(super) mod page;
-pub(super) mod player;
 pub(super) mod published;
-pub(super) mod rules;
-pub(super) mod scenarios;
-pub(super) mod situations;
 pub(super) mod threats;
 pub(super) mod timeouts;
-pub(super) mod views;
 pub(super) mod worlds;

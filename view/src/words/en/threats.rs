@@ -1,6 +1,5 @@
 //! English: attacks on messages.
 
-use crate::words::actions::AttackTexts;
 use crate::words::text::text;
 use crate::words::threats::{AlarmNames, OutcomeNames, ProtectionNames, ThreatNames, Threats};
 
@@ -114,19 +113,4 @@ pub(in crate::words) const THREATS: Threats = Threats {
     no_command: text("In term {0}, entry {1} is not a command."),
     evidence: "Show the proof",
     save_evidence: "Save it, for everybody to check",
-};
-
-/// What is said of an attack while it happens.
-pub(super) const ATTACKS: AttackTexts = AttackTexts {
-    tap: text("Somebody reads what {0} tells {1} from now on."),
-    tap_all: "Somebody reads all messages between the servers from now on.",
-    replay: text("Somebody sends an old message from {0} to {1} once more."),
-    redirect: text("Somebody sends a message from {0} to {1} to somebody else."),
-    alter: text("From now on, what arrives in the name of {0} at {1} is false."),
-    forge: text("A false message arrives in the name of {0} at {1}."),
-    forge_change: "Somebody changes the members in an administrator’s name.",
-    hold: text("Somebody holds back a message from {0} to {1}."),
-    release: text("Somebody lets go a message from {0} to {1} that was held back."),
-    steal_keys: text("Somebody has the keys of {0}, and can speak in its name."),
-    renew_keys: "All members have new keys.",
 };

@@ -2,49 +2,54 @@
 
 use raftworks_sim::trace::json::{MAX_ACTIONS, MAX_EVENTS, Problem, VERSION};
 
+use crate::t;
 use crate::trace::MAX_TOLD;
 use crate::trace::reader::{MAX_FILE_BYTES, Refusal};
-use crate::words::{mistake, problem, traces};
+use crate::words::{mistake, problem};
 
 /// Why a trace was not read, or not written.
 pub fn trace_refused(refusal: &Refusal) -> String {
-    let words = traces();
     let mebibytes = |bytes: u64| bytes.div_ceil(1 << 20);
     match refusal {
         Refusal::Wrong(error) if error.line == 0 => wrong(&error.problem),
-        Refusal::Wrong(error) => words.wrong.with([&error.line, &wrong(&error.problem)]),
-        Refusal::TooLarge(bytes) => words
-            .too_large
-            .with([&mebibytes(*bytes), &mebibytes(MAX_FILE_BYTES)]),
-        Refusal::TooMany => words.too_many.with([&MAX_TOLD]),
-        Refusal::NothingSaid => words.nothing_said.to_owned(),
-        Refusal::Unreadable => words.unreadable.to_owned(),
-        Refusal::RunTooLong => words.run_too_long.with([&mebibytes(MAX_FILE_BYTES)]),
+        Refusal::Wrong(error) => t!(
+            "trace-wrong",
+            line = error.line,
+            problem = wrong(&error.problem)
+        ),
+        Refusal::TooLarge(bytes) => t!(
+            "trace-too-large",
+            bytes = mebibytes(*bytes),
+            limit = mebibytes(MAX_FILE_BYTES)
+        ),
+        Refusal::TooMany => t!("trace-too-many", limit = MAX_TOLD),
+        Refusal::NothingSaid => t!("trace-nothing-said").to_owned(),
+        Refusal::Unreadable => t!("trace-unreadable").to_owned(),
+        Refusal::RunTooLong => t!("trace-run-too-long", limit = mebibytes(MAX_FILE_BYTES)),
     }
 }
 
 /// What is wrong with a line.
 fn wrong(wrong: &Problem) -> String {
-    let words = traces();
     match wrong {
-        Problem::Empty => words.empty.to_owned(),
-        Problem::LineTooLong => words.line_too_long.to_owned(),
-        Problem::TooManyLines => words.too_many_lines.with([&(MAX_EVENTS + 2)]),
-        Problem::TooDeep => words.too_deep.to_owned(),
-        Problem::NotJson { column, .. } => words.not_json.with([column]),
-        Problem::NoObject => words.no_object.to_owned(),
-        Problem::Lacks(name) => words.lacks.with([name]),
-        Problem::Odd { name, found } => words.odd.with([name, found]),
-        Problem::NoRole(role) => words.no_role.with([role]),
-        Problem::NeitherEventNorEnd => words.neither.to_owned(),
-        Problem::AfterEnd => words.after_end.to_owned(),
-        Problem::OtherProgram => words.other_program.to_owned(),
-        Problem::OtherVersion(version) => words.other_version.with([version, &VERSION]),
-        Problem::Scenario(error) => words.in_scenario.with([&mistake(error)]),
-        Problem::TooManyActions => words.too_many_actions.with([&MAX_ACTIONS]),
-        Problem::ActionsNoText => words.actions_no_text.to_owned(),
-        Problem::Action(error) => words.in_actions.with([&problem(error)]),
-        Problem::SeedNoDigits => words.seed_no_digits.to_owned(),
+        Problem::Empty => t!("trace-empty").to_owned(),
+        Problem::LineTooLong => t!("trace-line-too-long").to_owned(),
+        Problem::TooManyLines => t!("trace-too-many-lines", limit = MAX_EVENTS + 2),
+        Problem::TooDeep => t!("trace-too-deep").to_owned(),
+        Problem::NotJson { column, .. } => t!("trace-not-json", column),
+        Problem::NoObject => t!("trace-no-object").to_owned(),
+        Problem::Lacks(name) => t!("trace-lacks", name),
+        Problem::Odd { name, found } => t!("trace-invalid-value", name, found),
+        Problem::NoRole(role) => t!("trace-no-role", role),
+        Problem::NeitherEventNorEnd => t!("trace-neither").to_owned(),
+        Problem::AfterEnd => t!("trace-after-end").to_owned(),
+        Problem::OtherProgram => t!("trace-other-program").to_owned(),
+        Problem::OtherVersion(version) => t!("trace-other-version", version, supported = VERSION),
+        Problem::Scenario(error) => t!("trace-in-scenario", error = mistake(error)),
+        Problem::TooManyActions => t!("trace-too-many-actions", limit = MAX_ACTIONS),
+        Problem::ActionsNoText => t!("trace-actions-no-text").to_owned(),
+        Problem::Action(error) => t!("trace-in-actions", problem = problem(error)),
+        Problem::SeedNoDigits => t!("trace-seed-no-digits").to_owned(),
     }
 }
 

@@ -7,10 +7,11 @@ use super::{Diagram, Msg};
 use crate::panels::canvas::{PAN, ZOOM};
 use crate::ui::button;
 use raftworks_view::diagram::KINDS;
+use raftworks_view::t;
 use raftworks_view::words;
 
 pub(super) fn bar(diagram: &Diagram, link: &Scope<Diagram>) -> Html {
-    let (window, words) = (diagram.surface.window.get(), words::diagram());
+    let window = diagram.surface.window.get();
     let send = |label: &str, name: &str, title: &'static str, message: fn() -> Msg| {
         button(label, name, title, link.callback(move |()| message()))
     };
@@ -25,27 +26,27 @@ pub(super) fn bar(diagram: &Diagram, link: &Scope<Diagram>) -> Html {
     };
     html! {
         <div class="diagram-bar">
-            <div class="joined" role="group" aria-label={words.zoom}>
-                { send("−", "zoom-out", words.zoom_out, || Msg::Zoom(ZOOM)) }
-                { send("+", "zoom-in", words.zoom_in, || Msg::Zoom(1.0 / ZOOM)) }
-                { send(words.all, "zoom-all", words.zoom_all, || Msg::Fit) }
+            <div class="joined" role="group" aria-label={t!("sequence-zoom")}>
+                { send("−", "zoom-out", t!("sequence-zoom-out"), || Msg::Zoom(ZOOM)) }
+                { send("+", "zoom-in", t!("sequence-zoom-in"), || Msg::Zoom(1.0 / ZOOM)) }
+                { send(t!("sequence-all"), "zoom-all", t!("sequence-zoom-all"), || Msg::Fit) }
             </div>
-            <div class="joined" role="group" aria-label={words.shift}>
-                { send("‹", "pan-left", words.earlier, || Msg::Pan(-PAN)) }
-                { send("›", "pan-right", words.later, || Msg::Pan(PAN)) }
-                { pressed(words.follow, "follow", words.follow_title, window.follows, link.callback(|_| Msg::Follow)) }
+            <div class="joined" role="group" aria-label={t!("sequence-shift")}>
+                { send("‹", "pan-left", t!("sequence-earlier"), || Msg::Pan(-PAN)) }
+                { send("›", "pan-right", t!("sequence-later"), || Msg::Pan(PAN)) }
+                { pressed(t!("sequence-follow"), "follow", t!("sequence-follow-title"), window.follows, link.callback(|_| Msg::Follow)) }
             </div>
-            <div class="joined" role="group" aria-label={words.measure}>
-                { pressed(words.by_time, "by-time", words.by_time_title, !window.compact, link.callback(|_| Msg::Compact(false))) }
-                { pressed(words.by_event, "by-event", words.by_event_title, window.compact, link.callback(|_| Msg::Compact(true))) }
+            <div class="joined" role="group" aria-label={t!("sequence-measure")}>
+                { pressed(t!("sequence-by-time"), "by-time", t!("sequence-by-time-title"), !window.compact, link.callback(|_| Msg::Compact(false))) }
+                { pressed(t!("sequence-by-event"), "by-event", t!("sequence-by-event-title"), window.compact, link.callback(|_| Msg::Compact(true))) }
             </div>
             { choices(diagram, link) }
             <details class="menu">
-                <summary class="button" data-action="diagram-save">{ words.save }</summary>
+                <summary class="button" data-action="diagram-save">{ t!("sequence-save") }</summary>
                 <div class="menu-body">
-                    { send(words.save_svg, "save-svg", "", || Msg::SaveSvg) }
-                    { send(words.save_png, "save-png", "", || Msg::SavePng) }
-                    { send(words.save_shiviz, "save-shiviz", words.save_shiviz_title, || Msg::SaveShiViz) }
+                    { send(t!("sequence-save-svg"), "save-svg", "", || Msg::SaveSvg) }
+                    { send(t!("sequence-save-png"), "save-png", "", || Msg::SavePng) }
+                    { send(t!("sequence-save-shiviz"), "save-shiviz", t!("sequence-save-shiviz-title"), || Msg::SaveShiViz) }
                 </div>
             </details>
         </div>
@@ -54,7 +55,7 @@ pub(super) fn bar(diagram: &Diagram, link: &Scope<Diagram>) -> Html {
 
 /// What is shown, and what is left out.
 fn choices(diagram: &Diagram, link: &Scope<Diagram>) -> Html {
-    let ((servers, clients), words) = (diagram.lanes, words::diagram());
+    let (servers, clients) = diagram.lanes;
     let box_for = |key: String, label: String, on: bool, message: Callback<Event>| {
         html! {
             <label key={key.clone()}><input type="checkbox" data-show={key} checked={on} onchange={message} />{ label }</label>
@@ -63,24 +64,24 @@ fn choices(diagram: &Diagram, link: &Scope<Diagram>) -> Html {
     let partner = diagram.surface.choice.borrow().partner;
     html! {
         <details class="menu">
-            <summary class="button" data-action="diagram-show">{ words.show }</summary>
+            <summary class="button" data-action="diagram-show">{ t!("sequence-show") }</summary>
             <div class="menu-body">
-                <h2>{ words.kinds }</h2>
+                <h2>{ t!("sequence-kinds") }</h2>
                 <div class="checks">
                     { for KINDS.into_iter().map(|kind| box_for(
                         format!("kind-{}", kind as u8), words::kind(kind).to_owned(), diagram.surface.shows(kind),
                         link.callback(move |_| Msg::Kind(kind)))) }
                 </div>
-                <h2>{ words.lanes }</h2>
+                <h2>{ t!("sequence-lanes") }</h2>
                 <div class="checks">
                     { for (0..servers + clients).map(|lane| box_for(
                         format!("lane-{lane}"), words::lane(lane, servers), !diagram.surface.is_hidden(lane),
                         link.callback(move |_| Msg::Lane(lane)))) }
                 </div>
                 <div class="checks">
-                    { box_for("partner".to_owned(), words.only_selected.to_owned(), partner, link.callback(|_| Msg::Partner)) }
+                    { box_for("partner".to_owned(), t!("sequence-only-selected").to_owned(), partner, link.callback(|_| Msg::Partner)) }
                 </div>
-                <h2>{ words.shapes_title }</h2>
+                <h2>{ t!("sequence-shapes-title") }</h2>
                 <ul class="shapes">
                     { for words::shapes().into_iter().map(|(shape, what)| html! { <li key={shape}><b>{ shape }</b>{ what }</li> }) }
                 </ul>

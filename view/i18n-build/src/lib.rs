@@ -1,0 +1,283 @@
+//! Build script support that checks and embeds a crate's Fluent catalogs.
+//!
+//! [`compile`] reads `locales/<language>/*.ftl` and writes `$OUT_DIR/messages.rs`, which the
+//! crate includes in a module that has `raftworks_view::i18n::{Catalog, Signature}` in scope.
+//! That file defines `CATALOG`, `SIGNATURES` and `load_translations`.
+//!
+//! The build fails unless every language has exactly the messages, attributes and variables of
+//! English. A variable that only some languages need is declared in the comment of the English
+//! message: `# Optional: $count`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::{env, fs};
+
+use fluent_syntax::ast::{
+    Entry, Expression, Identifier, InlineExpression, Message, Pattern, PatternElement, Resource,
+};
+use fluent_syntax::{parser, serializer};
+
+/// Code of the language that all others are checked against.
+const ENGLISH: &str = "en";
+
+/// Checks the catalogs of the crate that is being built, and generates `messages.rs`.
+///
+/// # Errors
+///
+/// Returns a description of the first unreadable file, syntax error or mismatch with English.
+pub fn compile() -> Result<(), String> {
+    println!("cargo::rerun-if-changed=locales");
+    let out_dir = PathBuf::from(env::var_os("OUT_DIR").ok_or("OUT_DIR is not set")?);
+    let locales = Path::new("locales");
+    let english = Locale::read(&locales.join(ENGLISH))?;
+    write(&out_dir.join("en.ftl"), &english.minify())?;
+
+    let mut translations = Vec::new();
+    for folder in sorted_entries(locales)? {
+        let code = folder.file_name().unwrap_or_default().to_string_lossy();
+        if code == ENGLISH || !folder.is_dir() {
+            continue;
+        }
+        let locale = Locale::read(&folder)?;
+        locale
+            .check_against(&english)
+            .map_err(|error| format!("{}: {error}", folder.display()))?;
+        write(&out_dir.join(format!("{code}.ftl")), &locale.minify())?;
+        translations.push(format!(r#"("{code}", include_str!("{code}.ftl"))"#));
+    }
+    write(
+        &out_dir.join("messages.rs"),
+        &generate(&english, &translations.join(", ")),
+    )
+}
+
+/// The merged catalogs of one language, by key (`message` or `message.attribute`).
+struct Locale(BTreeMap<String, Template>);
+
+/// The value of a message or attribute.
+struct Template {
+    pattern: Pattern<String>,
+    used: BTreeSet<String>,
+    optional: BTreeSet<String>,
+}
+
+impl Locale {
+    fn read(folder: &Path) -> Result<Locale, String> {
+        let mut messages = Vec::new();
+        for path in sorted_entries(folder)? {
+            if path.extension().is_some_and(|extension| extension == "ftl") {
+                let source = fs::read_to_string(&path).map_err(|error| error.to_string());
+                let parsed = source.and_then(|source| parse(&source));
+                messages.extend(parsed.map_err(|error| format!("{}: {error}", path.display()))?);
+            }
+        }
+        Locale::new(messages).map_err(|error| format!("{}: {error}", folder.display()))
+    }
+
+    fn new(messages: Vec<Message<String>>) -> Result<Locale, String> {
+        let mut templates = BTreeMap::new();
+        for message in messages {
+            let optional = optional_variables(&message);
+            let id = message.id.name;
+            let value = message.value.map(|value| (id.clone(), value));
+            let attributes = message.attributes.into_iter();
+            let attributes = attributes.map(|it| (format!("{id}.{}", it.id.name), it.value));
+            for (key, pattern) in value.into_iter().chain(attributes) {
+                let mut used = BTreeSet::new();
+                collect_pattern(&pattern, &mut used).map_err(|error| format!("{key}: {error}"))?;
+                let template = Template {
+                    pattern,
+                    used,
+                    optional: optional.clone(),
+                };
+                if templates.insert(key.clone(), template).is_some() {
+                    return Err(format!("{key} is defined twice"));
+                }
+            }
+        }
+        Ok(Locale(templates))
+    }
+
+    /// Returns Fluent source with one message per key, in the order of the keys. Messages are
+    /// looked up by index, so their ids are left out of the download.
+    fn minify(&self) -> String {
+        let messages = self.0.values().map(|template| {
+            Entry::Message(Message {
+                id: Identifier {
+                    name: "m".to_owned(),
+                },
+                value: Some(template.pattern.clone()),
+                attributes: Vec::new(),
+                comment: None,
+            })
+        });
+        serializer::serialize(&Resource {
+            body: messages.collect(),
+        })
+    }
+
+    fn check_against(&self, english: &Locale) -> Result<(), String> {
+        let mut keys = self.0.keys();
+        if let Some(key) = keys.find(|key| !english.0.contains_key(*key)) {
+            return Err(format!("{key} does not exist in English"));
+        }
+        for (key, expected) in &english.0 {
+            let found = self.0.get(key);
+            let found = found.ok_or_else(|| format!("{key} is missing"))?;
+            let mut different = found.used.symmetric_difference(&expected.used);
+            if let Some(name) = different.find(|name| !expected.optional.contains(*name)) {
+                return Err(format!("{key} differs from English in its use of ${name}"));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Parses one catalog. Terms are rejected, because nothing would check their uses.
+fn parse(source: &str) -> Result<Vec<Message<String>>, String> {
+    // Git may check out CRLF line endings.
+    let source = source.replace("\r\n", "\n");
+    let resource = parser::parse(source.clone()).map_err(|(_, errors)| {
+        let errors = errors.iter().map(|error| {
+            let before = source.get(..error.pos.start).unwrap_or_default();
+            format!("line {}: {error}", before.split('\n').count())
+        });
+        errors.collect::<Vec<_>>().join("; ")
+    })?;
+    let messages = resource.body.into_iter().filter_map(|entry| match entry {
+        Entry::Message(message) => Some(Ok(message)),
+        Entry::Term(term) => Some(Err(format!("-{}: terms are not supported", term.id.name))),
+        _ => None,
+    });
+    messages.collect()
+}
+
+/// Returns the variables that the comment of `message` declares optional.
+fn optional_variables(message: &Message<String>) -> BTreeSet<String> {
+    let lines = message.comment.iter().flat_map(|comment| &comment.content);
+    lines
+        .filter_map(|line| line.strip_prefix("Optional:"))
+        .flat_map(str::split_whitespace)
+        .filter_map(|word| word.strip_prefix('$').map(str::to_owned))
+        .collect()
+}
+
+fn collect_pattern(pattern: &Pattern<String>, used: &mut BTreeSet<String>) -> Result<(), String> {
+    for element in &pattern.elements {
+        if let PatternElement::Placeable { expression } = element {
+            match expression {
+                Expression::Inline(inline) => collect_inline(inline, used)?,
+                Expression::Select { selector, variants } => {
+                    collect_inline(selector, used)?;
+                    for variant in variants {
+                        collect_pattern(&variant.value, used)?;
+                    }
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+fn collect_inline(
+    expression: &InlineExpression<String>,
+    used: &mut BTreeSet<String>,
+) -> Result<(), String> {
+    match expression {
+        InlineExpression::VariableReference { id } => {
+            used.insert(id.name.clone());
+            Ok(())
+        }
+        InlineExpression::StringLiteral { .. } | InlineExpression::NumberLiteral { .. } => Ok(()),
+        _ => Err("only variables, literals and selectors are supported".to_owned()),
+    }
+}
+
+/// Returns the source of `messages.rs`.
+fn generate(english: &Locale, translations: &str) -> String {
+    let signatures = english.0.iter().map(|(key, template)| {
+        let names: Vec<&String> = template.used.union(&template.optional).collect();
+        format!("    Signature {{ key: {key:?}, variables: &{names:?} }},\n")
+    });
+    let signatures: String = signatures.collect();
+    format!(
+        r#"const TRANSLATIONS: &[(&str, &str)] = &[{translations}];
+
+/// The messages of this crate.
+pub static CATALOG: Catalog = Catalog::new(include_str!("en.ftl"), TRANSLATIONS);
+
+/// The signatures of all messages, sorted by key. Used only at compile time.
+pub const SIGNATURES: &[Signature] = &[
+{signatures}];
+
+/// Makes the translations available if the `lazy-translations` feature has left them out.
+pub fn load_translations() {{
+    CATALOG.add_translations(TRANSLATIONS);
+}}
+"#
+    )
+}
+
+fn sorted_entries(folder: &Path) -> Result<Vec<PathBuf>, String> {
+    let paths = fs::read_dir(folder).and_then(|entries| entries.map(|it| Ok(it?.path())).collect());
+    let mut paths: Vec<PathBuf> =
+        paths.map_err(|error| format!("{}: {error}", folder.display()))?;
+    paths.sort();
+    Ok(paths)
+}
+
+fn write(path: &Path, contents: &str) -> Result<(), String> {
+    fs::write(path, contents).map_err(|error| format!("{}: {error}", path.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn locale(source: &str) -> Result<Locale, String> {
+        Locale::new(parse(source)?)
+    }
+
+    fn check(english: &str, translation: &str) -> Result<(), String> {
+        locale(translation)?.check_against(&locale(english)?)
+    }
+
+    #[test]
+    fn a_translation_must_have_the_keys_and_variables_of_english() {
+        let english = "a = { $x } { $y }\n    .title = t\n";
+        assert_eq!(check(english, "a = { $y }{ $x }\n .title = u\n"), Ok(()));
+        for (translation, expected) in [
+            ("a = { $x } { $y }\n", "a.title is missing"),
+            ("a = { $x }\n .title = t\n", "use of $y"),
+            ("a = { $x }{ $y }\n .title = { $z }\n", "use of $z"),
+            ("a = { $x }{ $y }\n .title = t\nb = b\n", "b does not exist"),
+            ("a = a\na = b\n", "a is defined twice"),
+            ("a = a\nb = { $x\n", "line "),
+            ("a = { b }\n", "only variables"),
+            ("-a = a\n", "terms are not supported"),
+        ] {
+            let error = check(english, translation).unwrap_err();
+            assert!(error.contains(expected), "{error}");
+        }
+    }
+
+    #[test]
+    fn variables_inside_selectors_count() {
+        let english = "a = { $count ->\n [one] { $x }\n *[other] many\n }\n";
+        assert_eq!(check(english, "a = { $count } { $x }\n"), Ok(()));
+        assert!(check(english, "a = { $count }\n").is_err());
+    }
+
+    #[test]
+    fn optional_variables_may_differ() {
+        let english = "# Optional: $x $y\na = { $x }\n";
+        assert_eq!(check(english, "a = { $y }\n"), Ok(()));
+        assert!(check(english, "a = { $z }\n").is_err());
+    }
+
+    #[test]
+    fn minifying_sorts_by_key_and_drops_ids_and_comments() {
+        let english = locale("# Comment\nb = 2\na = 0\n    .title = 1\n").unwrap();
+        assert_eq!(english.minify(), "m = 0\nm = 1\nm = 2\n");
+    }
+}

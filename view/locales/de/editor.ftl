@@ -1,0 +1,183 @@
+## Scenario editor and questions
+
+editor-prediction = Deine Vorhersage
+editor-continue = Weiter
+editor-continue-title = Die Zeit laufen lassen (Leertaste)
+editor-right = Richtig.
+editor-wrong = Nicht ganz.
+editor-your-answer = deine Antwort
+editor-right-answer = die richtige
+editor-title = Das Szenario
+editor-hint = Ein Szenario sagt, was der Cluster ist, was ihm geschieht und was herauskommen muss. Dieses ändern, ein anderes einfügen oder eine Datei wählen.
+editor-my-run = Der gezeigte Lauf:
+editor-field = Der Text des Szenarios
+editor-may-follow = Hier möglich
+editor-nothing-follows = Hier erscheinen Wörter, die am Cursor stehen könnten; Strg + Leertaste nimmt das erste.
+editor-no-errors = Keine Fehler.
+editor-more-errors = und { $count } weitere
+editor-file-too-large = Diese Datei hat { $bytes } Bytes, ein Szenario höchstens { $limit }.
+editor-file-unreadable = Diese Datei ist als Text nicht lesbar.
+editor-line-says = Zeile { $line }: { $expectation }
+editor-properties-hold = keine Eigenschaft wird unerwartet verletzt
+editor-failed = { $expectation }: nicht mit Seed { $seed } ({ $count } von { $seeds } Seeds): { $actual }
+editor-run = Starten
+editor-run-title = Dieses Szenario öffnen und die Zeit laufen lassen (Strg + Eingabe)
+editor-format = Formatieren
+editor-format-title = Den Text ordentlich schreiben
+editor-attempt = Probieren
+editor-attempt-title = Sehen, was herauskommt, mit diesem Seed und zwanzig anderen
+editor-save = In Datei sichern
+editor-save-title = Diesen Text als Datei aufbewahren
+editor-load = Aus Datei…
+editor-as-scenario = Als Szenario
+editor-as-scenario-title = Den gezeigten Lauf hier einsetzen: seinen Seed und die eigenen Eingriffe als Schritte
+editor-as-test = Als Rust-Test
+editor-as-test-title = Einen Test sichern, der diesen Lauf wiederholt und seinen Digest vergleicht
+editor-as-trace = Als Trace
+editor-open-trace = Trace öffnen…
+editor-open-trace-title = Einen Trace dieser Seite wiederholen und vergleichen oder einen von einem anderen Programm ansehen
+editor-passed =
+    { $count ->
+        [one] { $expectation }: so mit dem Seed des Szenarios
+       *[other] { $expectation }: so mit allen { $count } Seeds
+    }
+editor-errors =
+    { $count ->
+        [one] Ein Fehler: { $error }.
+       *[other] { $count } Fehler. Der erste: { $error }.
+    }
+editor-help-tutorial = Sechs Schritte zu einem Szenario (englisch).
+editor-help-reference = Alle Wörter der Sprache (englisch).
+
+## Parse errors
+
+parse-error = Zeile { $line }, Spalte { $column }: { $problem }
+parse-problem = erwartet: { $expected }; gefunden: { $found }
+parse-suggestion = { $problem }; ist „{ $word }“ gemeint?
+parse-quoted = „{ $word }“
+parse-expected-once = nur eine Zeile, die mit „{ $word }“ beginnt
+parse-expected-before-end = eine Zeit vor dem Ende des Szenarios, spätestens { $end }
+parse-expected-members = Mitglieder, die entscheiden können ({ $reason })
+parse-expected-end-of-line = das Ende der Zeile
+parse-expected-closing-mark = ein Anführungszeichen am Ende
+parse-expected-escape = \", \\, \n oder \r
+parse-expected-statement = der Anfang einer Zeile
+parse-expected-servers = Server: eine Zahl, ein Wort wie leader oder majority, oder ein Name
+parse-expected-named-servers = Server: eine Zahl, ein Wort wie leader oder majority, oder ein Name, den eine Zeile dieses Szenarios gibt
+parse-expected-new-name = ein neuer Name: kleine Buchstaben, Ziffern und Bindestriche, kein Wort der Sprache
+parse-expected-another-group = „|“ und noch eine Gruppe
+parse-expected-direction = „->“ oder „<->“
+parse-expected-fresh-log = ein Server, dessen Log keine andere Zeile angibt
+parse-expected-client-number = die Nummer eines Clients
+parse-expected-how-many-servers = wie viele Server
+parse-expected-election-quorum = wie viele Wähler einen Leader wählen
+parse-expected-commit-quorum = wie viele Wähler einen Eintrag committen
+parse-expected-member-kind = voter, learner oder witness
+parse-expected-positive-time = eine Zeit, die länger als nichts ist
+parse-expected-heartbeat-time = eine Zeit, die länger als nichts ist, etwa 50ms
+parse-expected-short-heartbeat = eine Zeit, die kürzer als das Wahl-Timeout ist, etwa 50ms
+parse-expected-long-timeout = eine Spanne, die länger als der Abstand der Heartbeats ist, etwa 150ms..300ms
+parse-expected-time = eine Zeit wie 150ms, höchstens 3600s
+parse-expected-span = eine Zeit wie 10ms oder eine Spanne wie 8ms..12ms
+parse-expected-positive-span = eine Spanne, die länger als nichts ist, etwa 23ms..46ms
+parse-expected-later-time = eine Zeit nach der ersten
+parse-expected-percentage = ein Prozentsatz wie 2% oder 0.5%
+parse-expected-rate = eine Rate wie 120% oder 99.5%, höchstens 1000%
+parse-expected-number = eine Zahl
+parse-expected-event-number = die Nummer eines Ereignisses
+parse-expected-term-number = ein Term
+parse-expected-index = ein Index
+parse-expected-entry-index = der Index eines Eintrags
+parse-expected-first-lost = der erste Eintrag, der verloren ist
+parse-expected-entries = wie viele Einträge
+parse-expected-priority = eine Priorität
+parse-expected-most = die Grenze, mindestens 1
+parse-expected-times = wie viele Male
+parse-expected-which-message = die wievielte solche Nachricht, ab 1
+parse-expected-survivors = wie viele Schreibvorgänge überleben, oder all
+parse-expected-bandwidth = Bytes pro Sekunde, mindestens 1, oder off
+parse-expected-capacity = Nachrichten auf einmal, mindestens 1, oder off
+parse-expected-rule = eine Regel, etwa one-vote
+parse-expected-option = eine Option
+parse-expected-own = was dieser Server für sich hat, wie campaign off
+parse-expected-on-or-off = on oder off
+parse-expected-lease = drift und ein Prozentsatz, oder off
+parse-expected-backoff = redraw, exponential, candidates oder both
+parse-expected-limited = was begrenzt wird
+parse-expected-application = cart, likes, bank, seats, name oder configuration
+parse-expected-protection = off, keys, numbers, encryption oder signatures
+parse-expected-link-change = was sich ändert: latency, loss, duplicate, …
+parse-expected-message-kind = eine Art von Nachricht
+parse-expected-forged-kind = eine Nachricht, die sich fälschen lässt: append, append-reply, vote-request, vote-reply, pre-vote-request, pre-vote-reply oder timeout-now, oder eine Änderung der Mitglieder
+parse-expected-disk-fault = was einer Platte geschieht
+parse-expected-clock-fault = was einer Uhr geschieht
+parse-expected-about-client = etwas über den Client, jedes einmal, und pause oder every, aber nicht beides
+parse-expected-every-first = „every“ vor „outstanding“
+parse-expected-reads-and-cas = reads und cas, die zusammen nicht mehr als 100% sind
+parse-expected-action = eine Aktion
+parse-expected-order = etwas, das zu tun ist
+parse-expected-happening = etwas, das geschieht, etwa leader oder commit 3
+parse-expected-condition = eine Bedingung, etwa leader, commit 3 oder x=7
+parse-expected-by-or-at = „by“ oder „at“ und eine Zeit („from“ gehört zu always und never)
+parse-expected-property = eine Eigenschaft wie log-matching
+parse-expected-how-often = wie oft
+parse-expected-right-or-wrong = right oder wrong
+parse-expected-wrong-choice = wrong und eine Antwort
+parse-expected-right-choice = eine Antwort, die richtig ist
+parse-expected-because = „because“ und der Grund, oder noch eine falsche Antwort
+parse-expected-topic = wovon der Text handelt, etwa logs
+parse-expected-text-above = darüber eine Zeile, die dem Leser etwas sagt
+parse-expected-language-code = das Kürzel einer Sprache, etwa de
+parse-expected-one-translation = eine einzige Übersetzung für jeden Text
+parse-limit-text-bytes = höchstens { $limit } Bytes
+parse-limit-steps = höchstens { $limit } Schritte
+parse-limit-expectations = höchstens { $limit } Erwartungen
+parse-limit-clients = höchstens { $limit } Clients
+parse-limit-log-entries = höchstens { $limit } Einträge
+parse-limit-words = Worte in Anführungszeichen, höchstens { $limit } Zeichen
+parse-limit-key = ein Schlüssel von höchstens { $limit } Bytes
+parse-limit-value = ein Wert von höchstens { $limit } Bytes
+parse-limit-expected-value = der erwartete Wert, oder nothing, von höchstens { $limit } Bytes
+parse-limit-servers = eine Zahl von 1 bis { $limit }
+parse-limit-server = ein Server von 1 bis { $limit }
+parse-limit-client = ein Client von 0, dem des Lesers, bis { $limit }
+parse-limit-term = ein Term ab { $limit }
+parse-limit-pause = mindestens { $limit } ms, oder weniger Server: so viele Nachrichten füllen den Speicher
+parse-limit-operations = wie viele Operationen auf einmal, von 1 bis { $limit }
+parse-limit-keys = wie viele Schlüssel, von 1 bis { $limit }
+parse-limit-batch = wie viele Einträge, von 1 bis { $limit }
+parse-limit-window = wie viele Nachrichten, von 1 bis { $limit }
+parse-limit-snapshots = wie viele Einträge, von 1 bis { $limit }, oder off
+parse-limit-chunk = wie viele Bytes, von 1 bis { $limit }
+
+## Unmet expectations
+
+outcome-time = { $localized }
+outcome-at = bei { $time }: { $actual }
+outcome-at-end = bis zum Ende: { $actual }
+outcome-too-short = der Lauf endete nach { $time }, bevor dies sicher war
+outcome-leader = Server { $leader } führt
+outcome-no-leader = niemand führt
+outcome-wrote = die letzte Antwort galt einem Schreiben, { $write }, und keiner Leseanfrage
+outcome-no-answer = keine Antwort
+outcome-no-violation = keine Verletzung
+outcome-happened = es geschah { $count }-mal
+outcome-server = Server { $server }: { $state }
+outcome-down = aus
+outcome-committed = committet bis { $index }
+outcome-log-end = Log bis { $index } aus Term { $term }, angewendet bis { $applied }
+outcome-empty-log = leeres Log
+outcome-log = Log { $terms }
+outcome-term = Term { $term }
+outcome-voters = Wähler: { $servers }
+outcome-uncommitted = { $voters }, nicht committet
+outcome-joint = { $voters }, gemeinsam
+outcome-missing-leader = kein Leader innerhalb von { $duration }
+outcome-livelock = { $problem }, und ein Livelock: der Cluster kam { $count }-mal in einen Zustand zurück
+outcome-role = Server { $server }: { $role } in Term { $term }
+outcome-separator = ;{ " " }
+outcome-missing-answers = gefragt nach { $time }, innerhalb von { $duration }
+outcome-missing-convergence = Eintrag { $index } ist nicht überall angewendet, oder Zustandsmaschinen sind verschieden
+outcome-applied = Server { $server }: bis { $index }
+outcome-applied-list = { $problem }; { $servers }
+outcome-still-joint = die Konfiguration von Server { $leader } ist noch gemeinsam

@@ -1,0 +1,433 @@
+## Status headline and remedies
+
+status-count = { $count } Server
+status-trouble-down = Server { $server } ist aus.
+    .several = { $affected } von { $total } sind aus.
+    .leader = Der Leader ist aus.
+status-trouble-paused = Server { $server } ist angehalten.
+    .several = { $affected } von { $total } sind angehalten.
+    .leader = Der Leader ist angehalten.
+status-trouble-cut-off = Server { $server } ist abgeschnitten.
+    .several = { $affected } von { $total } sind abgeschnitten.
+    .leader = Der Leader ist abgeschnitten.
+status-trouble-deaf = Server { $server } hört den Leader nicht.
+    .several = { $affected } von { $total } hören den Leader nicht.
+    .leader = Der Leader wird nicht gehört.
+status-trouble-mute = Der Leader hört Server { $server } nicht.
+    .several = Der Leader hört { $affected } von { $total } nicht.
+    .leader = Der Leader hört niemanden.
+status-trouble-disk-stuck = Die Platte von Server { $server } hängt.
+    .several = { $affected } von { $total } Platten hängen.
+    .leader = Die Platte des Leaders hängt.
+status-trouble-disk-full = Die Platte von Server { $server } ist voll.
+    .several = { $affected } von { $total } Platten sind voll.
+    .leader = Die Platte des Leaders ist voll.
+status-trouble-forgetful = Server { $server } hat verloren, was er wusste.
+    .several = { $affected } von { $total } haben ihr Wissen verloren.
+    .leader = Der Leader hat verloren, was er wusste.
+status-trouble-missing = Server { $server } fehlt.
+    .several = { $affected } von { $total } fehlen.
+    .leader = Der Leader fehlt.
+status-all-down = Alle Server sind aus.
+status-majority-left = Eine Mehrheit bleibt.
+status-nobody-could-write = Dann kann niemand mehr schreiben.
+status-could-be-lost = Dann kann verloren gehen, was schon erledigt war.
+status-why-lost = Zwei Server könnten zugleich führen, oder einer, dem fehlt, was committet ist.
+status-first = Zuerst: { $remedy }
+status-anyway = Trotzdem: { $label }
+status-writes-stopped = Kein Schreiben
+status-so-long = { $duration } lang
+status-never = nie
+status-caught-up = Laufende Server gleichauf
+status-after = nach { $duration }
+status-at-once = sofort
+status-longest-wait = Längste Antwort
+status-logs-and-values = Logs und Werte
+status-agree = gleich
+status-differ = verschieden
+status-enough-left = Es bleiben genug.
+status-nobody-can-lead = Niemand kann führen.
+status-nothing-commits = Neues wird nicht committet.
+status-unnoticed = Niemand hat es bemerkt.
+status-election-decides = Eine Wahl entscheidet.
+status-nobody-leads = Niemand führt.
+status-leader-lost-majority = Der Leader hat keine Mehrheit.
+status-healthy = Server { $leader } führt, und alles ist gut.
+status-leads = Server { $leader } führt.
+status-alone = Server { $leader } ist allein die Mehrheit.
+status-joint = Die Mitglieder wechseln: zwei Mehrheiten entscheiden.
+status-learner-missing = Server { $server } fehlt, hat aber keine Stimme.
+status-learners-missing = Es fehlen nur Server ohne Stimme.
+status-removed = Server { $server } wurde entfernt und weiß es nicht.
+status-rule-off = Eine Regel von Raft ist aus.
+status-rules-off = { $rules } Regeln von Raft sind aus.
+status-write = Schreiben { $write }
+status-read = Lesen von { $key }
+status-you-wait = Noch keine Antwort auf: { $request }.
+status-client-waits = Client { $client } bekommt keine Antwort.
+status-commits = Ein Eintrag ist committet, wenn { $commit } von { $total } ihn auf der Platte haben.
+status-elects-and-commits = Mit { $elect } von { $total } Stimmen wird man Leader, und ein Eintrag ist committet, wenn { $commit } von { $total } ihn haben.
+status-none-may-fail = Keiner darf ausfallen.
+status-one-may-fail = Einer darf ausfallen.
+status-many-may-fail = { $spare } dürfen ausfallen.
+status-next-stops-all = Fällt noch einer aus, wird nichts mehr committet.
+status-one-more-may-fail = Einer darf noch ausfallen.
+status-many-more-may-fail = { $spare } dürfen noch ausfallen.
+status-no-successor = Fällt der Leader aus, kann niemand an seine Stelle treten.
+status-serves = Server { $leader } führt, und es wird weiter geschrieben.
+status-alone-more = Er wählt sich selbst und committet, was auf seiner Platte ist. Fällt er aus, steht alles.
+status-stale-leader =
+    { $count ->
+        [one] { $servers } hält sich noch für den Leader, kann aber nichts committen.
+       *[other] { $servers } halten sich noch für Leader, können aber nichts committen.
+    }
+status-disrupts =
+    { $count ->
+        [one] { $servers } wird Wahlen beginnen, und jede setzt den Leader ab.
+       *[other] { $servers } werden Wahlen beginnen, und jede setzt den Leader ab.
+    }
+status-ignored =
+    { $count ->
+        [one] { $servers } hätte gern eine Wahl; die anderen lehnen ab, solange sie den Leader hören.
+       *[other] { $servers } hätten gern eine Wahl; die anderen lehnen ab, solange sie den Leader hören.
+    }
+status-learns =
+    { $count ->
+        [one] { $servers } ist ein Learner: er erhält das Log und hat keine Stimme.
+       *[other] { $servers } sind Learner: sie erhalten das Log und haben keine Stimme.
+    }
+status-witness =
+    { $count ->
+        [one] { $servers } ist ein Witness: er stimmt ab und behält keine Befehle.
+       *[other] { $servers } sind Witnesses: sie stimmen ab und behalten keine Befehle.
+    }
+status-both-needed = Jede Entscheidung braucht eine Mehrheit von: { $old }, und eine von: { $new }.
+status-stays-joint = Das bleibt so, bis es jemand beendet.
+status-not-raft = „{ $rule }“ Das gilt jetzt nicht, und darum ist dies nicht Raft.
+status-votes-win = Wer { $needed } von { $total } Stimmen bekommt, wird führen.
+status-will-notice = Haben die anderen ein Wahl-Timeout lang nichts gehört, bittet einer von ihnen um Stimmen.
+status-only-can-win =
+    { $count ->
+        [one] Nur { $servers } erreicht genug andere, um zu gewinnen.
+       *[other] Nur { $servers } erreichen genug andere, um zu gewinnen.
+    }
+status-hears-leader =
+    { $count ->
+        [one] Nur { $servers } könnte eine Wahl gewinnen, hört aber noch den Leader.
+       *[other] Nur { $servers } könnten eine Wahl gewinnen, hören aber noch den Leader.
+    }
+status-rivals = { $servers } bitten zur selben Zeit um Stimmen und teilen sie vielleicht unter sich auf.
+status-cannot-win =
+    { $count ->
+        [one] { $servers } kann nicht gewinnen: andere haben Einträge, die ihm fehlen.
+       *[other] { $servers } können nicht gewinnen: andere haben Einträge, die ihnen fehlen.
+    }
+status-has-too-few = Server { $leader } führt noch, aber ein Eintrag braucht { $commit } von { $total } Servern, und mit ihm sind es nur { $left }.
+status-has-nobody = Server { $leader } führt noch, aber ein Eintrag braucht { $commit } von { $total } Servern, und er ist allein.
+status-needs = Um zu führen, braucht es { $elect } von { $total } Stimmen.
+status-hears-nobody = Die anderen hören ihn, und so beginnt niemand eine Wahl; doch was sie speichern, erfährt er nie.
+status-steps-down = Mit CheckQuorum wird er zurücktreten.
+status-leader-is-full = Er führt noch, lehnt aber ab, was Clients schreiben wollen.
+status-writes-wait = So lange wartet jedes Schreiben.
+status-you-waited = Deine Anfrage wartet seit { $since } und wird alle { $interval } wieder gesendet: { $request }.
+status-client-waited = Client { $client } wartet seit { $since } und fragt alle { $interval } wieder: { $request }.
+status-asked-stale-leader = Server { $server } hat es im Log, aber keine Mehrheit, um es zu committen.
+status-in-log = Server { $server } hat es im Log als Eintrag { $index }, der noch nicht committet ist.
+status-asked = Die Anfrage ging an Server { $server }, der nicht antwortet.
+status-in-flight = Die Anfrage oder die Antwort ist noch unterwegs.
+status-lost = Die Anfrage oder die Antwort ging verloren.
+status-read-held = Server { $server } darf erst antworten, wenn eine Mehrheit bestätigt, dass er führt.
+status-again-at = Bei { $time } wird sie wieder gesendet.
+status-restart = Server { $server } starten
+status-restart-all = Alle starten, die aus sind
+status-resume = Server { $server } fortsetzen
+status-resume-all = Alle angehaltenen fortsetzen
+status-reconnect = Alle verbinden
+status-release = Alle Nachrichten freigeben
+status-repair-disk = Platte von Server { $server } reparieren
+status-repair-all-disks = Alle Platten reparieren
+status-readmit = Server { $server } wieder zählen
+status-stop = Server { $server } abschalten
+status-switch-on = Wieder einschalten
+status-end-joint = Den neuen Mitgliedern überlassen
+status-send-to-leader = An den aktuellen Leader senden
+
+## Questions and their answers
+
+why-go = Zu diesem Moment
+why-asked = Warum { $question }
+why-no-progress = hängt, steht still, kein Fortschritt, kein Leader
+why-event = ist das geschehen?
+why-election = hat Server { $server } eine Wahl begonnen?
+why-refusal = hat Server { $server } abgelehnt?
+why-not-elected = hat Server { $server } nicht gewonnen?
+why-stepped-down = ist Server { $server } zurückgetreten?
+why-entries-overwritten = wurden Einträge von Server { $server } ersetzt?
+why-server-down = ist Server { $server } aus?
+why-not-committed = ist Eintrag { $index } nicht committet?
+why-waiting = wartet { $client } noch immer?
+why-so-old = ist so alt, was { $client } gelesen hat?
+why-silence = geschieht nichts?
+why-your-client = dein Client
+why-client = Client { $client }
+why-your-client-first = Dein Client
+why-client-first = Client { $client }
+why-heard-nothing = Server { $server } hat seit { $time } von keinem Leader gehört; seitdem läuft sein Timeout.
+    .paper = Wahl-Timeout
+    .section = §5.2
+why-old-term = Eine Mehrheit hat Eintrag { $index }, aber er stammt aus Term { $term }: ein anderer Leader könnte ihn noch ersetzen. Eintrag { $waits_for }, der erste eigene des Leaders, muss committet werden; dann ist es auch dieser.
+    .paper = nur Einträge aus dem eigenen Term des Leaders werden durch Zählen committet
+    .section = §5.4.2, Abbildung 8
+why-committed = Eintrag { $index } ist committet.
+    .paper = eine Mehrheit speichert ihn
+    .section = §5.3
+why-no-such-entry = Der Leader hat keinen Eintrag { $index }: er wird nie committet, außer es wird Leader, wer ihn hat.
+    .paper = das Log des Leaders entscheidet
+    .section = §5.3
+why-works = Es fehlt nichts: Server { $leader } führt und erreicht ein Quorum.
+    .paper = { "" }
+    .section = { "" }
+why-no-leader = Niemand führt, also kann nichts committet werden.
+    .paper = Wahl eines Leaders
+    .section = §5.2
+why-never-leads = Server { $server } darf nicht führen und wählt niemanden, dessen Log älter ist als seines.
+    .paper = Wahlbeschränkung
+    .section = §5.4.1
+why-nobody-can-win = Kein Server könnte jetzt eine Wahl gewinnen.
+    .paper = eine Mehrheit gewinnt
+    .section = §5.2
+why-election-comes = Server { $server } beginnt bei { $time } eine Wahl und könnte sie gewinnen.
+    .paper = Wahl-Timeout
+    .section = §5.2
+why-log-behind = Server { $voter } würde Server { $candidate } seine Stimme verweigern: das eigene Log ist aktueller.
+    .paper = Wahlbeschränkung
+    .section = §5.4.1
+why-client-asked = { $client } wartet seit { $since } und hat zuletzt Server { $server } gefragt{ $attempt }.
+    .paper = { "" }
+    .section = §8
+why-times = , zum { $attempt }. Mal
+why-in-log = Server { $server } hat es als Eintrag { $index } im Log und antwortet, wenn dieser angewendet ist.
+    .paper = { "" }
+    .section = §5.3
+why-read-waits = Server { $server } beantwortet die Leseanfrage, wenn ein Quorum bestätigt hat, dass er noch führt.
+    .paper = { "" }
+    .section = Dissertation 6.4
+why-waits-to-apply = Server { $server } antwortet, wenn er Eintrag { $index } angewendet hat; er ist bei { $applied }.
+    .paper = { "" }
+    .section = Dissertation 6.4
+why-travelling = Die Anfrage oder die Antwort ist noch unterwegs.
+    .paper = { "" }
+    .section = { "" }
+why-asks-again = Bei { $time } verliert er die Geduld und fragt einen anderen Server.
+    .paper = { "" }
+    .section = §8
+why-read-saw = Der antwortende Server hatte Einträge bis { $applied } angewendet; committet war Eintrag { $committed }.
+    .paper = { "" }
+    .section = Dissertation 6.4
+why-read-saw-unconfirmed = Der antwortende Server hatte Einträge bis { $applied } angewendet; committet war Eintrag { $committed }. Nichts hat sichergestellt, dass das der neueste ist.
+    .paper = { "" }
+    .section = Dissertation 6.4
+why-takes-all = Damit es weitergeht, braucht es { $servers }.
+    .paper = { "" }
+    .section = { "" }
+why-takes-any = Es genügen { $enough } von: { $servers }.
+    .paper = { "" }
+    .section = { "" }
+why-elect = Server { $server } braucht { $needed } Stimmen zum Sieg: er kann auf { $have } zählen, und es fehlt { $missing }.
+    .paper = eine Mehrheit gewinnt
+    .section = §5.2
+why-commit = Eintrag { $index } muss auf { $needed } Platten sein; er ist auf denen von { $have }, und von denen von { $missing } weiß es niemand.
+    .paper = eine Mehrheit speichert ihn
+    .section = §5.3
+why-lead = Server { $server } führt, aber für einen Commit braucht es { $needed } Server: er erreicht { $have }, nicht aber { $missing }.
+    .paper = eine Mehrheit speichert ihn
+    .section = §5.3
+why-missing = Server { $server } { $obstacle }.
+why-down = ist aus
+why-paused = ist angehalten
+why-disk-stuck = kann nicht schreiben: seine Platte hängt
+why-disk-full = hat keinen Platz für Einträge: seine Platte ist voll
+why-cut-to = ist nicht erreichbar: die Verbindung zu ihm ist getrennt
+why-cut-from = kann nicht antworten: die Verbindung von ihm ist getrennt
+why-regressed = hat Bestätigtes verloren und zählt nicht, bis jemand es erlaubt
+why-writing = schreibt noch auf seine Platte
+why-not-arrived = hat noch nicht geantwortet: Nachrichten sind unterwegs
+why-probing = liegt zurück: der Leader sucht, wo die Logs übereinstimmen
+why-refused = hat abgelehnt
+why-silent = hat noch nicht geantwortet
+why-figure-2 = Abbildung 2
+
+## Counterexamples
+
+counterexample-two-leaders = Zwei Leader in Term { $term }.
+    .consequence = Jeder wird ein eigenes Log schreiben.
+counterexample-leader-lacks = Dem neuen Leader fehlt Eintrag { $index }.
+    .consequence = Er war committet, und Clients verlassen sich darauf. Jetzt wird er überschrieben.
+counterexample-disagree = Zwei Server sind sich über Eintrag { $index } uneins.
+    .consequence = Was ein Client jetzt liest, hängt davon ab, wen er fragt.
+counterexample-committed-removed = Eintrag { $index } war committet und wird entfernt.
+    .consequence = Einem Client wurde vielleicht gesagt, er sei sicher.
+counterexample-committed-early = Server { $server } nennt committet, was es nicht ist.
+    .consequence = Es kann noch verloren gehen, obwohl einem Client vielleicht gesagt wurde, es sei sicher.
+counterexample-logs-differ = Zwei Logs stimmen bei Eintrag { $index } überein, aber nicht davor.
+    .consequence = Niemand wird es bemerken: Verglichen werden nur die letzten Einträge.
+counterexample-leader-removed = Server { $leader } entfernt Einträge, während er führt.
+    .consequence = Seine Follower machen damit weiter.
+counterexample-copy-missing = Der Leader zählt Kopien, die Server { $follower } nicht hat.
+    .consequence = So kann ein Eintrag mit zu wenigen Kopien committet werden und verloren gehen.
+counterexample-loses-track = Der Leader weiß nicht mehr, was Server { $follower } hat.
+    .consequence = Er wird noch einmal senden, was längst bestätigt ist.
+counterexample-old-value = Ein Client liest einen alten Wert.
+    .consequence = Er war ersetzt, bevor der Client fragte.
+counterexample-impossible = Ein Client bekommt eine Antwort, die nicht stimmen kann.
+    .consequence = Keine Reihenfolge aller Anfragen erklärt, was Clients gesagt wurde.
+counterexample-twice = Eine Anfrage wird zweimal ausgeführt.
+    .consequence = Was dazwischen kam, ist damit rückgängig gemacht.
+counterexample-rule-forbids = Hier hätte die Regel nein gesagt ({ $section }).
+counterexample-raft-forbids = Hier hätte Raft nein gesagt ({ $property }).
+counterexample-believed = Raft kann nicht erkennen, dass das falsch ist.
+counterexample-proven = Raft kann nicht erkennen, dass das falsch ist. Aber Server { $culprit } hat zwei Nachrichten signiert, die einander widersprechen: Das ist ein Beweis.
+counterexample-is-violated = { $property } ist verletzt
+counterexample-leads-too = Auch Server { $server } führt Term { $term }.
+counterexample-applies-other = Server { $server } führt einen anderen Eintrag { $index } aus als die übrigen.
+counterexample-applies-again = Eintrag { $index } führt eine Anfrage aus, die schon erledigt war.
+counterexample-stays-so = So bleibt es bis zum Ende.
+counterexample-stands-still = Kein Fortschritt
+counterexample-leader = Leader
+counterexample-lacks = ohne Eintrag { $index }
+counterexample-other-entry = hat einen anderen Eintrag { $index }
+counterexample-a-vote = eine Stimme
+counterexample-another-vote = und noch eine
+counterexample-fault-vote-up-to-date = Server { $server } stimmt für einen Kandidaten, dem ein Eintrag fehlt, den er selbst hat.
+    .mark = stimmte für weniger
+counterexample-fault-vote-by-last-term = Server { $server } stimmt für ein Log, das länger ist als seines, aber älter.
+    .mark = stimmte für ein älteres Log
+counterexample-fault-save-vote = Server { $server } gibt seine Stimme, speichert sie aber nicht.
+    .mark = vergaß seine Stimme
+counterexample-fault-save-term = Server { $server } beginnt einen neuen Term und stimmt, speichert den Term aber nicht.
+    .mark = vergaß den Term
+counterexample-fault-vote-after-write = Server { $server } sendet seine Stimme, bevor sie auf der Platte ist.
+    .mark = vergaß seine Stimme
+counterexample-fault-one-vote = Server { $server } hat schon gestimmt und stimmt im selben Term noch einmal.
+    .mark = stimmte zweimal
+counterexample-fault-vote-for-self = Server { $server } bittet um Stimmen und hält seine eigene für andere frei.
+    .mark = stimmte zweimal
+counterexample-fault-keep-vote = Server { $server } hört vom Leader und hält seine Stimme wieder für frei.
+    .mark = stimmte zweimal
+counterexample-fault-votes-of-this-term = Server { $server } zählt eine Stimme, die in einem früheren Term gegeben wurde.
+    .mark = zählte eine alte Stimme
+counterexample-fault-count-voters-once = Server { $server } zählt dieselbe Stimme ein zweites Mal.
+    .mark = zählte eine Stimme doppelt
+counterexample-fault-strict-majority = Server { $server } gewinnt mit der Hälfte der Stimmen.
+    .mark = gewann mit der Hälfte
+counterexample-fault-both-majorities = Server { $server } gewinnt ohne eine Mehrheit der alten Mitglieder.
+    .mark = gewann ohne die alten Mitglieder
+counterexample-fault-timer-after-grant = Server { $server } verweigert seine Stimme und wartet trotzdem wieder von vorn.
+    .mark = wartet wieder von vorn
+counterexample-fault-timer-after-append = Server { $server } hört vom Leader, und seine Geduld läuft trotzdem ab.
+    .mark = wartet nicht auf den Leader
+counterexample-fault-random-timeouts = Server { $server } verliert die Geduld im selben Moment wie der andere.
+    .mark = nicht geduldiger als der andere
+counterexample-fault-terms-in-answers = Server { $server } sieht in einer Antwort einen neueren Term und beachtet ihn nicht.
+    .mark = glaubt, dass er führt
+counterexample-fault-match-previous = Server { $server } nimmt einen Eintrag an, obwohl der davor nicht der des Leaders ist.
+    .mark = hat andere Einträge
+counterexample-fault-match-first = Server { $server } nimmt Einträge an, obwohl sein erster nicht der des Leaders ist.
+    .mark = hat einen anderen ersten Eintrag
+counterexample-fault-keep-matching = Server { $server } bekommt eine alte Nachricht noch einmal und entfernt, was danach kam.
+    .mark = entfernte einen Wert
+counterexample-fault-remove-tail = Server { $server } ersetzt einen falschen Eintrag und behält die falschen dahinter.
+    .mark = behielt falsche Einträge
+counterexample-fault-refuse-old-terms = Server { $server } gehorcht einer Nachricht aus einem früheren Term.
+    .mark = gehorchte einem alten Leader
+counterexample-fault-ack-verified = Server { $server } bestätigt Einträge, die der Leader nicht verglichen hat.
+    .mark = bestätigte zu viel
+counterexample-fault-match-answered = Server { $server } hält die Antwort auf eine Nachricht auch für die auf die nächste.
+    .mark = zählte zu viel
+counterexample-fault-acks-of-this-term = Server { $server } zählt eine Bestätigung aus einem früheren Term.
+    .mark = zählte zu viel
+counterexample-fault-forget-match = Server { $server } zählt, was ein anderer Server hatte, als er früher führte.
+    .mark = zählte zu viel
+counterexample-fault-ignore-old-refusals = Server { $server } glaubt einer Ablehnung, die überholt ist.
+    .mark = glaubte einer alten Antwort
+counterexample-fault-next-moves-back = Server { $server } hört ein Nein und fragt dasselbe noch einmal.
+    .mark = fragt immer dasselbe
+counterexample-fault-leader-appends = Server { $server } führt nicht und macht trotzdem einen eigenen Eintrag.
+    .mark = schrieb eigenmächtig
+counterexample-fault-snapshot-matches = Server { $server } hält eine Frage nach seinem Snapshot für einen Widerspruch und entfernt Einträge.
+    .mark = entfernte einen Wert
+counterexample-fault-keep-unwritten = Server { $server } kann einen Eintrag nicht speichern und nimmt ihn zurück.
+    .mark = nahm einen Eintrag zurück
+counterexample-fault-commit-own-term = Server { $server } committet einen Eintrag aus einem früheren Term, weil ihn eine Mehrheit hat.
+    .mark = committete zu früh
+counterexample-fault-commit-majority = Server { $server } committet einen Eintrag, den keine Mehrheit hat.
+    .mark = committete zu früh
+counterexample-fault-commit-verified = Server { $server } committet weiter, als der Leader sein Log verglichen hat.
+    .mark = committete zu viel
+counterexample-fault-refusal-is-no-match = Server { $server } hält eine Ablehnung für eine Bestätigung.
+    .mark = hielt ein Nein für ein Ja
+counterexample-fault-apply-committed = Server { $server } führt einen Eintrag aus, der nicht committet ist.
+    .mark = handelte zu früh
+counterexample-fault-ack-after-write = Server { $server } bestätigt einen Eintrag, bevor er auf seiner Platte ist.
+    .mark = bestätigte zu früh
+counterexample-fault-count-own-writes = Server { $server } zählt seine eigene Kopie, bevor sie auf seiner Platte ist.
+    .mark = zählte zu früh
+counterexample-fault-restart-uncommitted = Server { $server } startet und hält sein ganzes Log für committet.
+    .mark = handelte zu früh
+counterexample-fault-noop = Server { $server } wird Leader und schreibt keinen eigenen Eintrag.
+    .mark = kann nicht committen
+counterexample-fault-damage-is-no-end = Server { $server } findet einen beschädigten Eintrag und startet ohne ihn.
+    .mark = verlor einen Eintrag
+counterexample-fault-confirm-reads = Server { $server } beantwortet eine Leseanfrage, ohne zu fragen, ob er noch führt.
+    .mark = antwortete mit einem alten Wert
+counterexample-fault-read-own-term = Server { $server } nimmt eine Leseanfrage an, bevor er einen eigenen Eintrag committet hat.
+    .mark = antwortete zu früh
+counterexample-fault-read-majority = Server { $server } genügt das Wort von zwei der fünf Server, dass er noch führt.
+    .mark = antwortete mit einem alten Wert
+counterexample-fault-lease-ends = Server { $server } beantwortet eine Leseanfrage, obwohl seine Lease abgelaufen ist.
+    .mark = antwortete mit einem alten Wert
+counterexample-fault-lease-ends-with-transfer = Server { $server } verlässt sich auf eine Lease, die mit der Übergabe endete.
+    .mark = antwortete mit einem alten Wert
+counterexample-fault-lease-outlives-restart = Server { $server } ist gerade neu gestartet und stimmt gegen sein Versprechen.
+    .mark = brach sein Versprechen
+counterexample-fault-apply-once = Server { $server } führt eine Anfrage aus und merkt sich nicht, dass sie erledigt ist.
+    .mark = tat es zweimal
+counterexample-fault-sessions-in-snapshot = Server { $server } lässt aus seinem Snapshot weg, welche Anfragen erledigt sind.
+    .mark = vergaß, was erledigt ist
+counterexample-fault-step-down-is-no-failure = Server { $server } nennt ein Schreiben fehlgeschlagen, das noch committet werden kann.
+    .mark = sprach zu früh
+counterexample-fault-change-in-own-term = Server { $server } ändert die Mitglieder, bevor er einen eigenen Eintrag committet hat.
+    .mark = änderte Mitglieder zu früh
+counterexample-fault-one-change = Server { $server } ändert die Mitglieder wieder, bevor die letzte Änderung committet ist.
+    .mark = änderte Mitglieder zu früh
+counterexample-fault-leave-committed = Server { $server } lässt die alten Mitglieder weg, bevor eine Mehrheit von ihnen zugestimmt hat.
+    .mark = ließ sie zu früh weg
+counterexample-fault-latest-configuration = Server { $server } richtet sich nach den alten Mitgliedern, obwohl die neuen in seinem Log stehen.
+    .mark = richtet sich nach alten Mitgliedern
+counterexample-fault-configuration-in-snapshot = Server { $server } vergisst die Mitglieder, die in seinem Snapshot stehen sollten.
+    .mark = vergaß die Mitglieder
+counterexample-fault-snapshot-drops-configuration = Server { $server } ersetzt sein Log durch einen Snapshot und behält die Mitglieder des alten.
+    .mark = richtet sich nach alten Mitgliedern
+counterexample-fault-newer-snapshots = Server { $server } übernimmt einen Snapshot, der älter ist als das, was er hat.
+    .mark = ging zurück
+counterexample-fault-removed-campaigns = Server { $server } wird gerade entfernt und bittet nicht um Stimmen.
+    .mark = versucht es nicht
+counterexample-prevents = Eine Regel verhindert das: { $rule }
+
+## The tab for disabling rules
+
+break-it-invitation = Eine Regel wegnehmen und sehen, wozu sie gut war.
+break-it-what-happens = Ein kurzer Lauf ohne sie spielt ab und hält dort an, wo Schaden entsteht.
+break-it-find = Eine Regel finden
+break-it-none = Davon handelt keine Regel.
+break-it-your-own = Im eigenen Cluster ohne die Regel gefunden und so weit wie möglich verkleinert.
+break-it-put-back = Die Regel zurücklegen
+break-it-holds = Mit der Regel entsteht kein Schaden.
+break-it-holds-more = Das ist derselbe Lauf, nur gilt diesmal die Regel.
+break-it-take-again = Wieder wegnehmen
+break-it-back-to-the-course = Zurück zum Kurs
+break-it-all-rules = Alle Regeln
+break-it-in-your-cluster = Im eigenen Cluster ansehen
+break-it-another-way = Ein anderer Weg zum Fehler
+break-it-searching = Der eigene Cluster läuft ohne die Regel, immer wieder. Bisher { $count }-mal.
+break-it-not-found = Der eigene Cluster hat so nicht versagt, wie oft er auch lief.

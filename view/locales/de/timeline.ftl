@@ -1,0 +1,36 @@
+## Branches and their comparison
+
+branch-original = Original
+branch-title = Zweige dieses Laufs
+branch-hint = Zurückgehen und etwas anderes tun: der verlassene Zweig bleibt hier erhalten. Umbenennen durch Tippen.
+branch-name = Name des Zweigs
+branch-played = läuft
+branch-play = Abspielen
+branch-play-title = Diesen Zweig zur selben Zeit abspielen
+branch-forget-title = Diesen Zweig vergessen
+branch-compare = Zwei Zweige nebeneinander
+branch-compare-hint = Zwei Zweige lassen sich nebeneinander sehen, mit einer Uhr. Dazu in der Zeit zurückgehen und etwas anderes tun: der verlassene Zweig steht dann hier. Oder derselbe Seed mit einem anderen Schalter:
+branch-variants = Derselbe Seed, aber
+branch-vary-title = Denselben Seed und dieselben Aktionen mit dieser Option abspielen, als Zweig
+branch-with = Dort:{ " " }
+branch-here = Hier:{ " " }
+branch-there = Dort:{ " " }
+branch-first-difference = Das erste Ereignis, das abweicht
+branch-go-there = Dorthin
+branch-no-difference = Bisher weicht kein Ereignis ab.
+branch-same-now = Alle Server sind jetzt im selben Zustand.
+branch-head-now = Jetzt
+branch-head-field = Feld
+branch-head-here = Hier
+branch-head-there = Dort
+branch-role = Rolle
+branch-log-end = Log
+branch-down = aus
+branch-paused = angehalten
+branch-nobody = niemand
+branch-position = bis { $index }, Term { $term }
+branch-count = Zweig: { $name } ({ $count })
+branch-only = Zweig: { $name }
+branch-left = zweigt bei { $time } von „{ $name }“ ab
+branch-without = ohne { $action }
+branch-healed = endgültig geheilt

@@ -1,0 +1,193 @@
+## Scenario editor and questions
+
+editor-prediction = Your prediction
+editor-continue = Go on
+editor-continue-title = Let time pass (Space)
+editor-right = Right.
+editor-wrong = Not so.
+editor-your-answer = your answer
+editor-right-answer = the right one
+editor-title = The scenario
+editor-hint = A scenario says what the cluster is, what happens to it, and what must come out. Change this one, paste another, or choose a file.
+editor-my-run = The run that is played:
+editor-field = The scenario's text
+editor-may-follow = Could stand here
+editor-nothing-follows = Words that could stand at the cursor appear here; Ctrl + Space takes the first.
+editor-no-errors = No errors.
+editor-more-errors = and { $count } more
+editor-file-too-large = This file has { $bytes } bytes, and a scenario has at most { $limit }.
+editor-file-unreadable = This file cannot be read as text.
+editor-line-says = line { $line }: { $expectation }
+editor-properties-hold = no property fails unexpectedly
+editor-failed = { $expectation }: not with seed { $seed } ({ $count } of { $seeds } seeds): { $actual }
+editor-run = Run
+editor-run-title = Open this scenario and let time pass (Ctrl + Enter)
+editor-format = Format
+editor-format-title = Write it tidily
+editor-attempt = Try it
+editor-attempt-title = See what comes out, with this seed and twenty others
+editor-save = Save to a file
+editor-save-title = Keep this text as a file
+editor-load = From a file…
+editor-as-scenario = As a scenario
+editor-as-scenario-title = Put the run that is played here: its seed, and what you did as steps
+editor-as-test = As a Rust test
+editor-as-test-title = Save a test that replays this run and compares its digest
+editor-as-trace = As a trace
+editor-open-trace = Open a trace…
+editor-open-trace-title = Replay a trace of this page and compare it, or look at one of another program
+editor-passed =
+    { $count ->
+        [one] { $expectation }: so with the scenario's own seed
+       *[other] { $expectation }: so with all { $count } seeds
+    }
+editor-errors =
+    { $count ->
+        [one] One error: { $error }.
+       *[other] { $count } errors. The first: { $error }.
+    }
+editor-help-tutorial = Six steps to a scenario.
+editor-help-reference = All words of the language.
+
+## Parse errors
+
+parse-error = line { $line }, column { $column }: { $problem }
+parse-problem = expected { $expected }, found { $found }
+parse-suggestion = { $problem }; did you mean “{ $word }”?
+parse-quoted = “{ $word }”
+parse-expected-once = one “{ $word }” line only
+parse-expected-before-end = a time before the scenario ends, { $end } at the latest
+parse-expected-members = a valid configuration: { $reason }
+parse-expected-end-of-line = the end of the line
+parse-expected-closing-mark = a closing quotation mark
+parse-expected-escape = \", \\, \n or \r
+parse-expected-statement = a setting, a step or an expectation
+parse-expected-servers = servers: a number, a word such as leader or majority, or a name
+parse-expected-named-servers = servers: a number, a word such as leader or majority, or a name defined in this scenario
+parse-expected-new-name = a new name: lowercase letters, digits and hyphens, and not a keyword
+parse-expected-another-group = “|” and another group
+parse-expected-direction = “->” or “<->”
+parse-expected-fresh-log = a server whose log is not already defined
+parse-expected-client-number = the number of a client
+parse-expected-how-many-servers = the number of servers
+parse-expected-election-quorum = the election quorum size
+parse-expected-commit-quorum = the commit quorum size
+parse-expected-member-kind = voter, learner or witness
+parse-expected-positive-time = a time greater than zero
+parse-expected-heartbeat-time = a time greater than zero, such as 50ms
+parse-expected-short-heartbeat = a time shorter than the election timeout, such as 50ms
+parse-expected-long-timeout = a range longer than the heartbeat interval, such as 150ms..300ms
+parse-expected-time = a time such as 150ms, at most 3600s
+parse-expected-span = a time such as 10ms, or a range such as 8ms..12ms
+parse-expected-positive-span = a range greater than zero, such as 23ms..46ms
+parse-expected-later-time = a time after the first one
+parse-expected-percentage = a percentage such as 2% or 0.5%
+parse-expected-rate = a rate such as 120% or 99.5%, at most 1000%
+parse-expected-number = a number
+parse-expected-event-number = the number of an event
+parse-expected-term-number = a term
+parse-expected-index = an index
+parse-expected-entry-index = the index of an entry
+parse-expected-first-lost = the first entry that is lost
+parse-expected-entries = a number of entries
+parse-expected-priority = a priority
+parse-expected-most = a maximum of at least 1
+parse-expected-times = a number of times
+parse-expected-which-message = the number of the message, starting at 1
+parse-expected-survivors = the number of writes that survive, or all
+parse-expected-bandwidth = bytes per second, at least 1, or off
+parse-expected-capacity = messages at once, at least 1, or off
+parse-expected-rule = a rule, such as one-vote
+parse-expected-option = an option
+parse-expected-own = a per-server setting, such as campaign off
+parse-expected-on-or-off = on or off
+parse-expected-lease = drift and a percentage, or off
+parse-expected-backoff = redraw, exponential, candidates or both
+parse-expected-limited = the name of a limit
+parse-expected-application = cart, likes, bank, seats, name or configuration
+parse-expected-protection = off, keys, numbers, encryption or signatures
+parse-expected-link-change = a link property: latency, loss, duplicate, …
+parse-expected-message-kind = a kind of message
+parse-expected-forged-kind = a message that can be forged: append, append-reply, vote-request, vote-reply, pre-vote-request, pre-vote-reply or timeout-now, or a change of members
+parse-expected-disk-fault = a disk fault
+parse-expected-clock-fault = a clock fault
+parse-expected-about-client = a client setting (each at most once, and not both pause and every)
+parse-expected-every-first = “every” before “outstanding”
+parse-expected-reads-and-cas = reads and cas that add up to at most 100%
+parse-expected-action = an action
+parse-expected-order = an action or a caption
+parse-expected-happening = an event, such as leader or commit 3
+parse-expected-condition = a condition, such as leader, commit 3 or x=7
+parse-expected-by-or-at = “by” or “at” and a time (“from” goes with always and never)
+parse-expected-property = a property, such as log-matching
+parse-expected-how-often = a count
+parse-expected-right-or-wrong = right or wrong
+parse-expected-wrong-choice = wrong and a choice
+parse-expected-right-choice = a choice that is right
+parse-expected-because = “because” and the reason, or another wrong choice
+parse-expected-topic = a topic, such as logs
+parse-expected-text-above = a preceding line with text to translate
+parse-expected-language-code = the code of a language, such as de
+parse-expected-one-translation = one translation of each text
+parse-limit-text-bytes = at most { $limit } bytes
+parse-limit-steps = at most { $limit } steps
+parse-limit-expectations = at most { $limit } expectations
+parse-limit-clients = at most { $limit } clients
+parse-limit-log-entries = at most { $limit } entries
+parse-limit-words = quoted text of at most { $limit } characters
+parse-limit-key = a key of at most { $limit } bytes
+parse-limit-value = a value of at most { $limit } bytes
+parse-limit-expected-value = the expected value, or nothing, of at most { $limit } bytes
+parse-limit-servers = a number from 1 to { $limit }
+parse-limit-server = a server from 1 to { $limit }
+parse-limit-client = a client from 0 (your own) to { $limit }
+parse-limit-term = a term of at least { $limit }
+parse-limit-pause = at least { $limit } ms, or fewer servers: that many messages would exhaust memory
+parse-limit-operations = a number of concurrent operations from 1 to { $limit }
+parse-limit-keys = a number of keys from 1 to { $limit }
+parse-limit-batch = a number of entries from 1 to { $limit }
+parse-limit-window = a number of messages from 1 to { $limit }
+parse-limit-snapshots = a number of entries from 1 to { $limit }, or off
+parse-limit-chunk = a number of bytes from 1 to { $limit }
+
+## Unmet expectations
+
+# A time, as written in a scenario (1500ms) or as elsewhere on the page (1.500 s).
+# Optional: $literal $localized
+outcome-time = { $literal }
+outcome-at = at { $time }: { $actual }
+outcome-at-end = at the end: { $actual }
+outcome-too-short = the run ended at { $time }, before the result was known
+outcome-leader = server { $leader } is the leader
+outcome-no-leader = there is no leader
+outcome-wrote = the last response was to a write, { $write }, not to a read
+outcome-no-answer = no answer
+outcome-no-violation = no violation
+outcome-happened =
+    { $count ->
+        [one] it happened once
+       *[other] it happened { $count } times
+    }
+outcome-server = server { $server }: { $state }
+outcome-down = down
+outcome-committed = committed { $index }
+outcome-log-end = log to { $index } of term { $term }, applied { $applied }
+outcome-empty-log = an empty log
+outcome-log = log { $terms }
+outcome-term = term { $term }
+# $ids has a space before each number; $servers is a phrase, such as "servers 1 and 3".
+# Optional: $ids $servers
+outcome-voters = voters{ $ids }
+outcome-uncommitted = { $voters }, not committed
+outcome-joint = { $voters }, joint
+outcome-missing-leader = no leader within { $duration }
+outcome-livelock = { $problem }, and a livelock: the cluster came back { $count } times to one state
+# $identifier is the untranslated name of the role, such as PreCandidate.
+# Optional: $identifier $role
+outcome-role = { $server } { $identifier } in term { $term }
+outcome-separator = ,{ " " }
+outcome-missing-answers = asked after { $time }, within { $duration }
+outcome-missing-convergence = entry { $index } is not applied everywhere, or state machines differ
+outcome-applied = server { $server } { $index }
+outcome-applied-list = { $problem }: { $servers }
+outcome-still-joint = server { $leader } is still joint

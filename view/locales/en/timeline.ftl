@@ -1,0 +1,36 @@
+## Branches and their comparison
+
+branch-original = original
+branch-title = Branches of this run
+branch-hint = Go back and do something else: what you leave is kept here. Rename a branch by typing.
+branch-name = Name of the branch
+branch-played = is played
+branch-play = Play
+branch-play-title = Play this branch, at the same time
+branch-forget-title = Forget this branch
+branch-compare = Two branches side by side
+branch-compare-hint = Two branches can be seen side by side, on one clock. Go back in time and do something else, and what you leave stands here. Or take the same seed with one option different:
+branch-variants = Same seed, but
+branch-vary-title = Play the same seed and the same actions with this option, as a branch
+branch-with = There:{ " " }
+branch-here = Here:{ " " }
+branch-there = There:{ " " }
+branch-first-difference = The first event that differs
+branch-go-there = Go there
+branch-no-difference = No event differs so far.
+branch-same-now = All servers are in the same state now.
+branch-head-now = Now
+branch-head-field = Field
+branch-head-here = Here
+branch-head-there = There
+branch-role = role
+branch-log-end = log
+branch-down = down
+branch-paused = paused
+branch-nobody = nobody
+branch-position = to { $index } of term { $term }
+branch-count = Branch: { $name } ({ $count })
+branch-only = Branch: { $name }
+branch-left = left “{ $name }” at { $time }
+branch-without = without { $action }
+branch-healed = healed for good

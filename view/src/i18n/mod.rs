@@ -1,0 +1,77 @@
+//! Localization: the current language, message lookup, and number formatting.
+//!
+//! User-facing text lives in [Fluent](https://projectfluent.org) catalogs,
+//! `locales/<language>/<feature>.ftl`. The build script checks that every language has the
+//! messages and variables of English, and [`t!`](crate::t) checks each use at compile time.
+//!
+//! ```
+//! use raftworks_view::i18n::{Language, with_language};
+//! use raftworks_view::t;
+//!
+//! assert_eq!(t!("player-play"), "Play");
+//! let german = with_language(Language::German, || t!("picture-term", term = 3));
+//! assert_eq!(german, "Term 3");
+//! ```
+//!
+//! To add a language, copy `locales/en/`, translate it, and add a line to `languages!` in
+//! `language.rs`. To give another crate catalogs of its own, see [`translate!`](crate::translate).
+
+mod catalog;
+mod format;
+mod language;
+
+pub use catalog::{Catalog, Signature};
+pub use format::{decimal, fold_case, join, span, speed, time};
+pub use language::{LANGUAGES, Language, language, set_language, with_language};
+
+include!(concat!(env!("OUT_DIR"), "/messages.rs"));
+
+/// Returns a message of this crate in the current language.
+///
+/// `t!("id")` and `t!("id.attribute")` return a cached `&'static str`. With arguments, as in
+/// `t!("id", server = id, term)`, the result is a `String`. Arguments are borrowed and rendered
+/// with `Display`; one named `count` can also select a plural form.
+///
+/// An unknown message does not compile, and neither does a missing or unknown argument:
+///
+/// ```compile_fail,E0080
+/// raftworks_view::t!("no-such-message");
+/// ```
+///
+/// ```compile_fail,E0080
+/// raftworks_view::t!("picture-term");
+/// ```
+#[macro_export]
+macro_rules! t {
+    ($($input:tt)+) => {
+        $crate::translate!($crate::i18n::CATALOG, $crate::i18n::SIGNATURES, $($input)+)
+    };
+}
+
+/// Like [`t!`](crate::t), for the catalogs of any crate.
+///
+/// Such a crate calls `raftworks_i18n_build::compile` in its build script, includes the
+/// generated `messages.rs`, and defines a `t!` that passes its own `CATALOG` and `SIGNATURES`.
+/// All crates share the current language.
+#[macro_export]
+macro_rules! translate {
+    (@value $name:ident) => { $name };
+    (@value $name:ident $value:expr) => { $value };
+    ($catalog:path, $signatures:path, $key:expr $(,)?) => {
+        $catalog.text({
+            const INDEX: usize = $crate::i18n::Signature::resolve($signatures, $key, &[]);
+            INDEX
+        })
+    };
+    ($catalog:path, $signatures:path, $key:expr, $($name:ident $(= $value:expr)?),+ $(,)?) => {
+        $catalog.format(
+            {
+                const INDEX: usize =
+                    $crate::i18n::Signature::resolve($signatures, $key, &[$(stringify!($name)),+]);
+                INDEX
+            },
+            &[$(stringify!($name)),+],
+            &[$(&$crate::translate!(@value $name $($value)?)),+],
+        )
+    };
+}
