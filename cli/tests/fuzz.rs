@@ -5,6 +5,7 @@ use std::fs;
 
 use crate::common::{file, json, json_lines, place, raftworks, scenario, stderr, stdout};
 use serde_json::Value;
+use raftworks_view::i18n;
 
 /// Many seeds of a swarm whose servers vote twice: some of them go wrong.
 const BROKEN: [&str; 4] = ["--seeds", "0..40", "--disable-rule", "one-vote"];
@@ -76,7 +77,7 @@ fn what_goes_wrong_is_reported_with_its_seed() {
         "seed {}, event {} at {}: One Vote per Term: ",
         first["seed"],
         first["event"],
-        raftworks_view::words::time(first["time_us"].as_u64().expect("a time"))
+        i18n::time(first["time_us"].as_u64().expect("a time"))
     );
     assert!(text.contains(&line), "{line} is not in\n{text}");
     let seeds: Vec<u64> = failures.iter().filter_map(|f| f["seed"].as_u64()).collect();

@@ -10,13 +10,11 @@
 )]
 
 pub mod broken;
-pub mod charts;
 pub mod command;
 pub mod compare;
 pub mod controls;
 pub mod diagram;
 pub mod editor;
-pub mod elections;
 pub mod embedding;
 pub mod escape;
 pub mod events;
@@ -26,8 +24,6 @@ pub mod i18n;
 pub mod inspector;
 pub mod job;
 pub mod journey;
-pub mod labs;
-mod lines;
 pub mod link;
 pub mod logs;
 pub mod metrics;
@@ -38,8 +34,6 @@ pub mod pace;
 pub mod page;
 pub mod picture;
 pub mod pointed;
-mod portions;
-pub mod published;
 pub mod query;
 pub mod report;
 pub mod rows;
@@ -48,25 +42,21 @@ pub mod scenarios;
 pub mod search;
 pub mod settings;
 pub mod situation;
-pub mod speed;
 pub mod state;
-pub mod threats;
 pub mod time_bar;
 pub mod timeline;
-pub mod timeouts;
 pub mod trace;
 pub mod tree;
 pub mod trial;
 pub mod verdicts;
 pub mod why;
 pub mod words;
-pub mod worlds;
 
 use std::sync::Arc;
 
 use raftworks_sim::{MessageId, Run, ServerId, Term, World};
 
-use words::Sentence;
+use crate::words::Sentence;
 
 /// Where the player is.
 #[derive(Clone, Copy, PartialEq, Debug)]

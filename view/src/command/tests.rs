@@ -7,7 +7,7 @@ use crate::run_of;
 use crate::t;
 
 fn everything(text: &str) -> Vec<Offer> {
-    all(&run_of(text, 1_000_000), Selection::Nothing)
+    all(&run_of(text, 1_000_000), Selection::Nothing, |_| Vec::new())
 }
 
 #[test]

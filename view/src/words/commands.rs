@@ -24,10 +24,6 @@ macro_rules! command_name {
     };
 }
 
-pub(super) const fn named(name: &'static str, also: &'static str) -> Named {
-    Named { name, also }
-}
-
 /// A write, on a button.
 pub fn write_it(key: &str, value: &str) -> String {
     t!("command-write-it", key, value)

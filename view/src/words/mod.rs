@@ -5,27 +5,20 @@
 // A text says itself what it is.
 #![allow(missing_docs)]
 
-#[macro_use]
-mod text;
-
 mod actions;
 mod branches;
 mod broken;
 mod commands;
 mod consequences;
 mod controls;
-mod de;
 mod diagram;
 mod editor;
-mod en;
 mod events;
 mod extensions;
 mod help;
 mod inspector;
-mod labs;
 mod links;
 mod logs;
-mod measuring;
 mod members;
 mod names;
 mod notes;
@@ -38,19 +31,15 @@ mod parse_errors;
 mod planned;
 mod player;
 mod properties;
-mod published;
 mod refusals;
 mod rules;
 mod sentence;
 pub mod situations;
 mod stage;
-mod threats;
-mod timeouts;
 mod traces;
 mod verdicts;
 mod violations;
 mod why;
-mod worlds;
 
 pub use branches::*;
 pub use broken::*;
@@ -62,10 +51,8 @@ pub use editor::*;
 pub use events::*;
 pub use help::*;
 pub use inspector::*;
-pub use labs::{length, may_fail, measured};
 pub use links::*;
 pub use logs::*;
-pub use measuring::{answers, limit};
 pub use members::*;
 pub use names::*;
 pub use options::*;
@@ -82,7 +69,6 @@ pub use player::{
 pub use properties::*;
 pub use refusals::why_skipped;
 pub use rules::*;
-pub use worlds::AppWords;
 
 pub use sentence::Sentence;
 pub use stage::*;
@@ -91,33 +77,10 @@ pub use verdicts::*;
 pub use violations::*;
 pub use why::*;
 
-pub use crate::i18n::{Language, decimal, language, span, time};
-
-/// Defines an accessor for each lab's table of texts.
-macro_rules! lab_texts {
-    ($($part:ident: $Part:ident = $TABLE:ident,)*) => {
-        $(#[doc = concat!("Returns the texts of `", stringify!($part), "` in the current language.")]
-        pub fn $part() -> &'static $part::$Part {
-            match language() {
-                Language::German => &de::$part::$TABLE,
-                Language::English => &en::$part::$TABLE,
-            }
-        })*
-    };
-}
-
-lab_texts! {
-    labs: Labs = LABS,
-    measuring: Measuring = MEASURING,
-    published: Published = PUBLISHED,
-    threats: Threats = THREATS,
-    timeouts: Timeouts = TIMEOUTS,
-    worlds: Worlds = WORLDS,
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::i18n::Language;
     use crate::run_of;
 
     /// The numbers of a text, sorted: languages have them in another order.

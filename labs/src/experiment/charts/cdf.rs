@@ -1,0 +1,278 @@
+//! Charts of cumulative distribution functions (CDFs), with one curve per sample.
+
+use raftworks_view::picture::Point;
+use raftworks_view::picture::svg::{Anchor, Drawing, path_through};
+
+use super::{
+    AxisScale, Chart, ChartSize, LABEL_FONT, TICK_FONT, TITLE_POSITION, ellipsize, text_width,
+    titled_drawing,
+};
+use crate::experiment::statistics::Sample;
+
+const HISTOGRAM_BINS: usize = 30;
+const MAX_POINTS_PER_CURVE: usize = 100;
+/// The quantiles at which a curve's label may be placed.
+const LABEL_QUANTILES: [f64; 6] = [0.78, 0.3, 0.6, 0.9, 0.44, 0.16];
+/// The part of the right margin that a label may use, in CSS pixels.
+const LABEL_OVERHANG: f64 = 20.0;
+/// The chart width above which there is space for the legend, in CSS pixels.
+const LEGEND_MIN_WIDTH: f64 = 560.0;
+
+/// The data of one curve.
+pub struct CdfCurve<'a> {
+    /// The label, which may be empty.
+    pub name: String,
+    /// The measured values.
+    pub sample: &'a Sample,
+    /// Published quantiles to draw as circles, each as a value and a fraction.
+    pub published: Vec<(f64, f64)>,
+}
+
+impl<'a> CdfCurve<'a> {
+    /// Creates a curve without published values.
+    pub fn new(name: String, sample: &'a Sample) -> CdfCurve<'a> {
+        CdfCurve {
+            name,
+            sample,
+            published: Vec::new(),
+        }
+    }
+}
+
+/// Draws the curves and highlights the first. A single unnamed curve also gets a histogram.
+/// `legend` names the source of the published values.
+pub fn cdf_chart(
+    title: &str,
+    legend: &str,
+    curves: &[CdfCurve<'_>],
+    scale: &AxisScale,
+    size: ChartSize,
+) -> Chart {
+    let plot = CdfPlot::new(scale, size);
+    let mut drawing = titled_drawing(title);
+    plot.draw_axes(&mut drawing);
+    if let [only] = curves
+        && only.name.is_empty()
+    {
+        plot.draw_histogram(&mut drawing, only.sample);
+    }
+    for (index, curve) in curves.iter().enumerate().rev() {
+        plot.draw_curve(&mut drawing, curve, index == 0);
+    }
+    plot.draw_labels(&mut drawing, curves);
+    if curves.iter().any(|curve| !curve.published.is_empty()) && size.0 > LEGEND_MIN_WIDTH {
+        let at = Point {
+            x: plot.right,
+            y: TITLE_POSITION.y,
+        };
+        drawing.text(
+            "axis",
+            at,
+            LABEL_FONT,
+            Anchor::End,
+            format!("\u{25cb} {legend}"),
+        );
+    }
+    Chart::new(title, drawing, size)
+}
+
+/// The plot area of a CDF chart, which converts between data and pixel coordinates.
+pub struct CdfPlot<'a> {
+    scale: &'a AxisScale,
+    left: f64,
+    right: f64,
+    top: f64,
+    bottom: f64,
+}
+
+impl<'a> CdfPlot<'a> {
+    /// Lays out the plot area of a chart.
+    pub fn new(scale: &'a AxisScale, (width, height): ChartSize) -> CdfPlot<'a> {
+        CdfPlot {
+            scale,
+            left: 56.0,
+            right: width - 28.0,
+            top: 66.0,
+            bottom: height - 44.0,
+        }
+    }
+
+    /// Returns the value at an x coordinate.
+    pub fn value_at(&self, x: f64) -> f64 {
+        let position = (x - self.left) / (self.right - self.left);
+        self.scale.value_at(position.clamp(0.0, 1.0))
+    }
+
+    /// Returns the point for a value and a cumulative fraction.
+    pub fn point(&self, value: f64, fraction: f64) -> Point {
+        Point {
+            x: self.left + (self.right - self.left) * self.scale.position(value),
+            y: self.bottom - (self.bottom - self.top) * fraction,
+        }
+    }
+
+    fn draw_axes(&self, drawing: &mut Drawing) {
+        let ticks = &self.scale.ticks;
+        let (Some(&min), Some(&max)) = (ticks.first(), ticks.last()) else {
+            return;
+        };
+        for percent in [0, 25, 50, 75, 100] {
+            let fraction = f64::from(percent) / 100.0;
+            let start = self.point(min, fraction);
+            drawing.line("grid", start, self.point(max, fraction));
+            let label = format!("{percent} %");
+            drawing.text(
+                "axis",
+                start.plus(-10.0, 4.5),
+                TICK_FONT,
+                Anchor::End,
+                label,
+            );
+        }
+        // A narrow chart labels every second tick.
+        let spacing = (self.right - self.left) / ticks.len() as f64;
+        for &tick in ticks.iter().step_by(if spacing > 48.0 { 1 } else { 2 }) {
+            let at = self.point(tick, 0.0).plus(0.0, 24.0);
+            drawing.text(
+                "axis",
+                at,
+                TICK_FONT,
+                Anchor::Middle,
+                self.scale.unit.format(tick),
+            );
+        }
+    }
+
+    /// Draws bars whose heights add up to the height of the curve.
+    fn draw_histogram(&self, drawing: &mut Drawing, sample: &Sample) {
+        let mut counts = [0_u32; HISTOGRAM_BINS];
+        for &value in sample
+            .values()
+            .iter()
+            .filter(|it| !self.scale.is_beyond(**it))
+        {
+            let bin = (self.scale.position(value) * HISTOGRAM_BINS as f64) as usize;
+            counts[bin.min(HISTOGRAM_BINS - 1)] += 1;
+        }
+        let width = (self.right - self.left) / HISTOGRAM_BINS as f64;
+        let total = sample.values().len() as f64;
+        for (bin, count) in counts
+            .into_iter()
+            .enumerate()
+            .filter(|(_, count)| *count > 0)
+        {
+            let height = (self.bottom - self.top) * f64::from(count) / total;
+            let at = Point {
+                x: self.left + width * bin as f64 + 1.0,
+                y: self.bottom - height,
+            };
+            drawing.rectangle("share", at, (width - 2.0, height), 1.0);
+        }
+    }
+
+    fn draw_curve(&self, drawing: &mut Drawing, curve: &CdfCurve<'_>, is_highlighted: bool) {
+        let values = curve.sample.values();
+        let step = values.len().div_ceil(MAX_POINTS_PER_CURVE).max(1);
+        let ranked = values.iter().enumerate().step_by(step);
+        let points = ranked
+            .map(|(rank, &value)| (value, rank as f64 / values.len() as f64))
+            .chain(values.last().map(|&last| (last, 1.0)))
+            .take_while(|(value, _)| !self.scale.is_beyond(*value))
+            .map(|(value, fraction)| self.point(value, fraction));
+        let class = if is_highlighted {
+            "curve is-yours"
+        } else {
+            "curve"
+        };
+        drawing.path(class, &path_through(points, false), None);
+        for &(value, fraction) in &curve.published {
+            drawing.circle("dot", self.point(value, fraction), 5.0, None);
+        }
+    }
+
+    /// Places labels greedily. A label never overlaps another, and if possible is not truncated
+    /// and crosses no other curve. A curve for which there is no space gets no label.
+    fn draw_labels(&self, drawing: &mut Drawing, curves: &[CdfCurve<'_>]) {
+        let mut placed: Vec<CurveLabel> = Vec::new();
+        let labeled = curves.iter().enumerate();
+        let labeled =
+            labeled.filter(|(_, it)| !it.name.is_empty() && !it.sample.values().is_empty());
+        for (index, curve) in labeled.clone() {
+            let quantiles = LABEL_QUANTILES
+                .iter()
+                .cycle()
+                .skip(index % LABEL_QUANTILES.len());
+            let mut candidates = quantiles
+                .take(LABEL_QUANTILES.len())
+                .flat_map(|&quantile| [true, false].map(|right| self.label(curve, quantile, right)))
+                .filter(|label| !placed.iter().any(|other| label.overlaps(other)));
+            let others = labeled.clone().filter(|(other, _)| *other != index);
+            let is_ideal = |label: &CurveLabel| {
+                label.text == curve.name && !others.clone().any(|(_, it)| self.crosses(it, label))
+            };
+            let Some(first) = candidates.next() else {
+                continue;
+            };
+            let label = if is_ideal(&first) {
+                first
+            } else {
+                candidates.find(is_ideal).unwrap_or(first)
+            };
+            let class = if index == 0 { "name is-yours" } else { "name" };
+            drawing.text(class, label.at, LABEL_FONT, label.anchor, &*label.text);
+            placed.push(label);
+        }
+    }
+
+    /// Lays out a label to the right or to the left of a curve.
+    fn label(&self, curve: &CdfCurve<'_>, quantile: f64, is_right: bool) -> CurveLabel {
+        let on_curve = self.point(curve.sample.quantile(quantile), quantile);
+        let (anchor, offset, space) = if is_right {
+            (
+                Anchor::Start,
+                12.0,
+                self.right + LABEL_OVERHANG - on_curve.x,
+            )
+        } else {
+            (Anchor::End, -12.0, on_curve.x - self.left)
+        };
+        let text = ellipsize(&curve.name, LABEL_FONT, space - 12.0);
+        let (at, width) = (on_curve.plus(offset, 5.0), text_width(&text, LABEL_FONT));
+        let left = if is_right { at.x } else { at.x - width };
+        CurveLabel {
+            text,
+            at,
+            anchor,
+            quantile,
+            left,
+            right: left + width,
+        }
+    }
+
+    fn crosses(&self, curve: &CdfCurve<'_>, label: &CurveLabel) -> bool {
+        let half_height = 0.7 * LABEL_FONT / (self.bottom - self.top);
+        let x = |fraction: f64| {
+            self.point(curve.sample.quantile(fraction.clamp(0.0, 1.0)), 0.0)
+                .x
+        };
+        x(label.quantile - half_height) < label.right
+            && label.left < x(label.quantile + half_height)
+    }
+}
+
+/// A candidate position for the name of a curve.
+struct CurveLabel {
+    text: String,
+    at: Point,
+    anchor: Anchor,
+    quantile: f64,
+    left: f64,
+    right: f64,
+}
+
+impl CurveLabel {
+    fn overlaps(&self, other: &CurveLabel) -> bool {
+        let is_beside = self.right < other.left || other.right < self.left;
+        (self.at.y - other.at.y).abs() <= LABEL_FONT && !is_beside
+    }
+}

@@ -1,0 +1,124 @@
+//! Maps points of the chart to measured crashes, so that the user can replay them.
+
+use raftworks_sim::{Scenario, Time};
+use raftworks_view::picture::Point;
+
+use super::{ElectionReport, format_failover, time_scale};
+use crate::experiment::charts::{CdfPlot, ChartSize};
+use crate::failover::words;
+
+/// The quantiles that get a marker: the median and the maximum.
+const MARKED_QUANTILES: [f64; 2] = [0.5, 1.0];
+
+/// A button on the user's curve that replays a crash.
+#[derive(Clone, PartialEq, Debug)]
+pub struct CrashMarker {
+    /// The position in the chart.
+    pub at: Point,
+    /// The seed of the run.
+    pub seed: u64,
+    /// The accessible name.
+    pub label: String,
+}
+
+/// A measured crash, ready to be played.
+#[derive(Clone, PartialEq, Debug)]
+pub struct CrashReplay {
+    /// The scenario, with its seed and title set.
+    pub scenario: Scenario,
+    /// The time from which the failover was measured.
+    pub crash_time: Time,
+}
+
+impl ElectionReport {
+    /// Returns the markers for a chart of this size.
+    pub fn markers(&self, size: ChartSize) -> Vec<CrashMarker> {
+        let (words, scale) = (words::elections(), time_scale());
+        let plot = CdfPlot::new(&scale, size);
+        let marker = |fraction| {
+            let ms = self.current.times_ms.quantile(fraction);
+            let label = format_failover(ms).map(|time| words.watch_one.with([&time]));
+            Some(CrashMarker {
+                seed: self.nearest_seed(ms)?,
+                at: plot.point(ms, fraction),
+                label: label.unwrap_or_else(|| words.watch_never.to_owned()),
+            })
+        };
+        MARKED_QUANTILES.into_iter().filter_map(marker).collect()
+    }
+
+    /// Returns the seed of the run whose failover time is closest to an x coordinate.
+    pub fn seed_at(&self, size: ChartSize, x: f64) -> Option<u64> {
+        self.nearest_seed(CdfPlot::new(&time_scale(), size).value_at(x))
+    }
+
+    /// Prepares the run with this seed for playback.
+    pub fn replay(&self, seed: u64) -> Option<CrashReplay> {
+        let (words, case) = (words::elections(), &self.current.case);
+        let series = case.series(None).ok()?;
+        let failover_ms = *series.probe.run(&series.scenario, seed).first()?;
+        let title = format_failover(failover_ms).map(|time| words.without.with([&time]));
+        let mut scenario = Scenario::clone(&series.scenario);
+        scenario.seed = seed;
+        scenario.title = title.unwrap_or_else(|| words.without_end.to_owned());
+        Some(CrashReplay {
+            scenario,
+            crash_time: case.crash_time(seed),
+        })
+    }
+
+    fn nearest_seed(&self, failover_ms: f64) -> Option<u64> {
+        let run = self.current.times_ms.nearest_run(failover_ms)?;
+        self.current.seeds.get(run).copied()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use raftworks_sim::Run;
+
+    use super::*;
+    use crate::experiment::{Runner, report_of};
+    use crate::failover::elections::ElectionLab;
+
+    const SIZE: ChartSize = (800.0, 600.0);
+
+    #[test]
+    fn markers_refer_to_finished_runs_only() {
+        let mut runner = Runner::new(ElectionLab::default().into());
+        let markers = |runner: &mut Runner<ElectionLab>| {
+            runner.evaluation().report.as_ref().unwrap().markers(SIZE)
+        };
+        assert_eq!(markers(&mut runner), []);
+        let [_unfinished, second] = [(); 2].map(|()| runner.next_batch(10).unwrap());
+        runner.record(second.run());
+        let markers = markers(&mut runner);
+        assert_eq!(markers.len(), 2);
+        assert!(markers.iter().all(|marker| (10..20).contains(&marker.seed)));
+    }
+
+    #[test]
+    fn a_replay_takes_as_long_as_was_measured() {
+        let report = report_of::<ElectionLab>(ElectionLab::default()).unwrap();
+        let markers = report.markers(SIZE);
+        let [median, longest] = &markers[..] else {
+            panic!("{markers:?}");
+        };
+        assert!(median.at.x < longest.at.x && median.at.y > longest.at.y);
+        assert_eq!(report.seed_at(SIZE, longest.at.x), Some(longest.seed));
+        assert_eq!(report.seed_at(SIZE, 1e6), Some(longest.seed));
+        let CrashReplay {
+            scenario,
+            crash_time,
+        } = report.replay(longest.seed).unwrap();
+        let failover_us = (report.current.times_ms.quantile(1.0) * 1_000.0) as u64;
+        let seed = scenario.seed;
+        let mut run = Run::new(Arc::new(scenario), seed);
+        run.seek_time(crash_time);
+        assert!(run.world().leader().is_none() && !run.world().hosts()[0].is_up());
+        run.seek_time(crash_time.after_us(failover_us + 1_000));
+        assert!(run.world().leader().is_some());
+    }
+}

@@ -1,0 +1,142 @@
+//! The page that all measuring labs share: caption, form, buttons and chart.
+
+use std::rc::Rc;
+
+use raftworks_labs::LabParameters;
+use raftworks_labs::experiment::charts::ChartSize;
+use raftworks_labs::experiment::{Evaluation, ExperimentReport, MeasuringLab, words};
+use raftworks_view::i18n::{language};
+use raftworks_view::t;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::save::SaveMenu;
+use super::scheduler::use_experiment;
+use super::{Notice, questions};
+use crate::player::{Pace, Player};
+use crate::ui::words::headline;
+use crate::ui::{Ui, use_size, use_view};
+
+/// The parts of the page that are specific to one lab.
+pub(super) trait LabControls: MeasuringLab + Sized {
+    /// The `data-part` attribute of the form's section.
+    const DATA_PART: &str;
+    /// The URL of the page in the book that explains the lab.
+    const BOOK_PAGE: &str;
+
+    /// Renders the inputs, and any results that are not in the chart.
+    fn form(&self, ui: &Ui, report: Option<&Self::Report>) -> Html;
+
+    /// Renders the buttons that precede the Save menu.
+    fn buttons(self: &Rc<Self>, _ui: &Ui, _report: Option<&Self::Report>) -> Html {
+        Html::default()
+    }
+
+    /// Renders interactive elements on top of the chart.
+    fn overlay(_ui: &Ui, _evaluation: &Rc<Evaluation<Self>>, _size: ChartSize) -> Html {
+        Html::default()
+    }
+}
+
+/// Runs a lab's experiment and shows the results as they arrive.
+#[component]
+pub(super) fn ExperimentPage<L>(ui: &Ui) -> Html
+where
+    L: LabControls,
+{
+    // The cluster is hidden while the lab is open.
+    use_effect_with(ui.player.clone(), Player::pause);
+    let parameters = L::Parameters::of(&ui.page);
+    let lab = use_view(&ui.player, Pace::Calm, parameters, |parameters, run, _| {
+        L::new(parameters, run)
+    });
+    // Stopping applies to one experiment, so changing the parameters starts measuring again.
+    let stopped = use_state(|| None::<Rc<L>>);
+    let is_stopped = stopped.as_ref() == Some(&lab);
+    let (latest, progress) = use_experiment(&lab, is_stopped);
+    let evaluation = use_last_non_empty(latest);
+    let (chart, size) = use_chart(&evaluation);
+    let summary = use_memo((Rc::clone(&evaluation), language()), |(evaluation, _)| {
+        evaluation.experiment.summary(evaluation.report.as_ref())
+    });
+
+    let (words, report) = (words::experiment(), evaluation.report.as_ref());
+    let status = lab.status(report, progress);
+    let toggle_stopped = {
+        let lab = Rc::clone(&lab);
+        Callback::from(move |_: MouseEvent| stopped.set((!is_stopped).then(|| Rc::clone(&lab))))
+    };
+    html! {
+        <>
+            <section class="words" aria-label={t!("player-words")}>
+                <div class="where">
+                    { questions(ui, L::question()) }
+                    <span>{ status.text }</span>
+                    if !status.is_finished {
+                        <button type="button" class="plain" data-does="stop" onclick={toggle_stopped}>{ if is_stopped { words.go_on } else { words.stop } }</button>
+                    }
+                </div>
+                <div class="sentence" data-part="sentence" aria-live="polite" aria-busy={(!status.is_finished).to_string()}>
+                    { headline(&summary.headline) }
+                    <p class="more">{ &summary.details }</p>
+                </div>
+                <Notice ..ui.clone() />
+            </section>
+            <section class="facts lab" data-part={L::DATA_PART}>
+                { lab.form(ui, report) }
+                <div class="do">
+                    { lab.buttons(ui, report) }
+                    if report.is_some() {
+                        <SaveMenu<L> command={lab.command()} evaluation={Rc::clone(&evaluation)} />
+                    }
+                    <a class="plain" href={L::BOOK_PAGE} target="_blank" rel="noopener">{ words.how }</a>
+                </div>
+            </section>
+            <section class="picture">
+                <svg class="chart" ref={chart} role="img" aria-label={summary.headline.clone()} />
+                { L::overlay(ui, &evaluation, size) }
+            </section>
+        </>
+    }
+}
+
+/// Returns `latest`, or the previous evaluation while the report of `latest` is empty.
+#[hook]
+fn use_last_non_empty<L>(latest: Rc<Evaluation<L>>) -> Rc<Evaluation<L>>
+where
+    L: MeasuringLab,
+{
+    let shown = use_mut_ref(|| Rc::clone(&latest));
+    if !latest
+        .report
+        .as_ref()
+        .is_some_and(ExperimentReport::is_empty)
+    {
+        shown.replace(latest);
+    }
+    Rc::clone(&shown.borrow())
+}
+
+/// Draws the chart into an `<svg>` element. Returns the reference to attach to it, and its size.
+#[hook]
+fn use_chart<L>(evaluation: &Rc<Evaluation<L>>) -> (NodeRef, ChartSize)
+where
+    L: MeasuringLab,
+{
+    let node = use_node_ref();
+    let size = use_size(&node);
+    let svg = node.clone();
+    use_effect_with(
+        (Rc::clone(evaluation), size, language()),
+        move |(evaluation, size, _)| {
+            if let Some(svg) = svg.cast::<Element>() {
+                let chart = evaluation
+                    .report
+                    .as_ref()
+                    .and_then(|report| report.chart(*size));
+                svg.set_inner_html(&chart.map_or(String::new(), |chart| chart.drawing));
+            }
+        },
+    );
+    (node, size)
+}
