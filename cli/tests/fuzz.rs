@@ -4,8 +4,8 @@
 use std::fs;
 
 use crate::common::{file, json, json_lines, place, raftworks, scenario, stderr, stdout};
-use serde_json::Value;
 use raftworks_view::i18n;
+use serde_json::Value;
 
 /// Many seeds of a swarm whose servers vote twice: some of them go wrong.
 const BROKEN: [&str; 4] = ["--seeds", "0..40", "--disable-rule", "one-vote"];

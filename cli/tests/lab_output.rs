@@ -87,19 +87,21 @@ fn verifying_evidence_ends_with_a_verdict() {
 #[test]
 fn the_book_lists_every_attack_with_its_outcome() {
     let book = include_str!("../../docs/threats.md");
-    let names = security::words::threats();
     for threat in THREATS {
         // `attacks_have_their_expected_outcomes` checks these against the simulator.
         let outcomes = threat.expected();
         let is_safe = |it: &Outcome| matches!(it, Outcome::Stopped | Outcome::Harmless);
         let defense = match outcomes.iter().position(is_safe) {
             Some(0) => "Not needed",
-            Some(level) => names.protections.of(PROTECTIONS[level]),
+            Some(level) => security::words::protection_name(PROTECTIONS[level]),
             None if outcomes.contains(&Outcome::Caught) => "None, but caught",
             None => "None",
         };
         let start = format!("| **{}**", threat.name());
-        let end = format!("| {} | {defense} |", names.outcomes.of(outcomes[0]));
+        let end = format!(
+            "| {} | {defense} |",
+            security::words::outcome_name(outcomes[0])
+        );
         let is_listed = book
             .lines()
             .any(|row| row.starts_with(&start) && row.ends_with(&end));

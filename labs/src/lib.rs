@@ -17,12 +17,10 @@
     deny(clippy::unwrap_used, clippy::expect_used, clippy::panic)
 )]
 
-#[macro_use]
-mod text;
-
 pub mod crdt;
 pub mod experiment;
 pub mod failover;
+pub mod i18n;
 mod parameters;
 pub mod performance;
 pub mod quorum;
@@ -33,7 +31,7 @@ use raftworks_sim::World;
 use raftworks_view::command::{Command, Kind, Offer};
 use raftworks_view::link::{self, LinkError, Pairs};
 use raftworks_view::page::{Change, Room};
-use raftworks_view::words::{Named};
+use raftworks_view::words::Named;
 
 pub use parameters::LabParameters;
 
@@ -84,13 +82,13 @@ const LABS: [LabEntry; 6] = [
     LabEntry {
         room: crdt::ROOM,
         command: || raftworks_view::command_name!("command-lab-worlds"),
-        question: Some(|| crdt::words::worlds().question),
+        question: Some(|| t!("crdt-question")),
         restore: |_, _| Ok(None),
     },
     LabEntry {
         room: Tested::ROOM,
         command: || raftworks_view::command_name!("command-lab-threats"),
-        question: Some(|| security::words::threats().question),
+        question: Some(|| t!("security-question")),
         restore: restore::<Tested>,
     },
 ];

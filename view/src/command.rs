@@ -11,10 +11,10 @@ pub use search::{all, found};
 use raftworks_sim::{Action, Fault, Host, LinkChange, Rule, Selector, ServerId, World};
 
 use crate::Selection;
+use crate::command_name;
 use crate::page::{Change, Dialog, Panel, Projection, Room};
 use crate::picture::film::Subject;
 use crate::words::{self, Named};
-use crate::command_name;
 
 /// Something that a reader can do.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -147,56 +147,152 @@ pub fn always() -> Vec<Offer> {
     let to_do = |named, key, command| Offer::new(named, key, Kind::Do, command);
     vec![
         to_do(&command_name!("command-write"), "W", Command::Write),
-        to_do(&command_name!("command-partition"), "X", Command::Page(Change::Partition)),
+        to_do(
+            &command_name!("command-partition"),
+            "X",
+            Command::Page(Change::Partition),
+        ),
         Offer::act(&command_name!("command-reconnect"), "H", [Action::Heal]),
-        to_do(&command_name!("command-undo"), "U", Command::Time(Move::Undo)),
-        to_do(&command_name!("command-redo"), "Shift+U", Command::Time(Move::Redo)),
+        to_do(
+            &command_name!("command-undo"),
+            "U",
+            Command::Time(Move::Undo),
+        ),
+        to_do(
+            &command_name!("command-redo"),
+            "Shift+U",
+            Command::Time(Move::Redo),
+        ),
         to_do(
             &command_name!("command-links"),
             "N",
             Command::Page(Change::Controls(Selection::Cluster)),
         ),
-        page(&command_name!("command-members"), "", Change::Panel(Panel::Members)),
-        page(&command_name!("command-options"), "O", Change::Panel(Panel::Options)),
+        page(
+            &command_name!("command-members"),
+            "",
+            Change::Panel(Panel::Members),
+        ),
+        page(
+            &command_name!("command-options"),
+            "O",
+            Change::Panel(Panel::Options),
+        ),
         time(&command_name!("command-play"), "Space", Move::Toggle),
         time(&command_name!("command-forward"), "→", Move::Forward),
         time(&command_name!("command-back"), "←", Move::Back),
         time(&command_name!("command-next"), "Shift+→", Move::Next),
-        time(&command_name!("command-previous"), "Shift+←", Move::Previous),
+        time(
+            &command_name!("command-previous"),
+            "Shift+←",
+            Move::Previous,
+        ),
         time(&command_name!("command-first"), "Home", Move::First),
         time(&command_name!("command-latest"), "End", Move::Latest),
         time(&command_name!("command-faster"), "]", Move::Faster),
         time(&command_name!("command-slower"), "[", Move::Slower),
-        time(&command_name!("command-reading-pace"), "", Move::ReadingPace),
-        page(&command_name!("command-learn"), "", Change::Room(Room::Learn)),
-        page(&command_name!("command-explore"), "", Change::Room(Room::Explore)),
-        page(&command_name!("command-break-it"), "", Change::Room(Room::BreakIt)),
+        time(
+            &command_name!("command-reading-pace"),
+            "",
+            Move::ReadingPace,
+        ),
+        page(
+            &command_name!("command-learn"),
+            "",
+            Change::Room(Room::Learn),
+        ),
+        page(
+            &command_name!("command-explore"),
+            "",
+            Change::Room(Room::Explore),
+        ),
+        page(
+            &command_name!("command-break-it"),
+            "",
+            Change::Room(Room::BreakIt),
+        ),
         page(&command_name!("command-labs"), "", Change::Room(Room::Labs)),
-        page(&command_name!("command-contents"), "", Change::Open(Dialog::Contents)),
-        page(&command_name!("command-ring"), "", Change::Projection(Projection::Ring)),
+        page(
+            &command_name!("command-contents"),
+            "",
+            Change::Open(Dialog::Contents),
+        ),
+        page(
+            &command_name!("command-ring"),
+            "",
+            Change::Projection(Projection::Ring),
+        ),
         page(
             &command_name!("command-sequence"),
             "V",
             Change::Projection(Projection::Sequence),
         ),
-        page(&command_name!("command-compare"), "", Change::Projection(Projection::Compare)),
-        page(&command_name!("command-logs"), "", Change::Panel(Panel::Logs)),
-        page(&command_name!("command-events"), "", Change::Panel(Panel::Events)),
-        page(&command_name!("command-values"), "", Change::Panel(Panel::Values)),
-        page(&command_name!("command-requests"), "", Change::Panel(Panel::Requests)),
-        page(&command_name!("command-coming"), "", Change::Panel(Panel::Next)),
-        page(&command_name!("command-metrics"), "", Change::Panel(Panel::Metrics)),
-        page(&command_name!("command-properties"), "", Change::Panel(Panel::Properties)),
+        page(
+            &command_name!("command-compare"),
+            "",
+            Change::Projection(Projection::Compare),
+        ),
+        page(
+            &command_name!("command-logs"),
+            "",
+            Change::Panel(Panel::Logs),
+        ),
+        page(
+            &command_name!("command-events"),
+            "",
+            Change::Panel(Panel::Events),
+        ),
+        page(
+            &command_name!("command-values"),
+            "",
+            Change::Panel(Panel::Values),
+        ),
+        page(
+            &command_name!("command-requests"),
+            "",
+            Change::Panel(Panel::Requests),
+        ),
+        page(
+            &command_name!("command-coming"),
+            "",
+            Change::Panel(Panel::Next),
+        ),
+        page(
+            &command_name!("command-metrics"),
+            "",
+            Change::Panel(Panel::Metrics),
+        ),
+        page(
+            &command_name!("command-properties"),
+            "",
+            Change::Panel(Panel::Properties),
+        ),
         page(&command_name!("command-lecture"), "F", Change::Lecture),
-        page(&command_name!("command-share"), "S", Change::Open(Dialog::Share)),
-        page(&command_name!("command-edit"), "E", Change::Open(Dialog::Edit)),
-        does(&command_name!("command-again"), "R", Command::Restart { fresh: false }),
+        page(
+            &command_name!("command-share"),
+            "S",
+            Change::Open(Dialog::Share),
+        ),
+        page(
+            &command_name!("command-edit"),
+            "E",
+            Change::Open(Dialog::Edit),
+        ),
+        does(
+            &command_name!("command-again"),
+            "R",
+            Command::Restart { fresh: false },
+        ),
         does(
             &command_name!("command-other-timing"),
             "Shift+R",
             Command::Restart { fresh: true },
         ),
-        page(&command_name!("command-traces"), "", Change::Open(Dialog::Traces)),
+        page(
+            &command_name!("command-traces"),
+            "",
+            Change::Open(Dialog::Traces),
+        ),
         does(
             &command_name!("command-save-svg"),
             "",
@@ -220,7 +316,11 @@ pub fn always() -> Vec<Offer> {
         does(&command_name!("command-theme"), "", Command::Theme),
         does(&command_name!("command-language"), "", Command::Language),
         does(&command_name!("command-docs"), "", Command::Docs),
-        page(&command_name!("command-help"), "?", Change::Open(Dialog::Help)),
+        page(
+            &command_name!("command-help"),
+            "?",
+            Change::Open(Dialog::Help),
+        ),
     ]
 }
 
@@ -245,7 +345,9 @@ pub fn verb_of(action: &Action) -> String {
 /// Those of the commands that are always there which have these names, in this order.
 pub fn offers(names: &[Named]) -> Vec<Offer> {
     let all = always();
-    let found = names.iter().filter_map(|named| all.iter().find(|offer| offer.name == named.name));
+    let found = names
+        .iter()
+        .filter_map(|named| all.iter().find(|offer| offer.name == named.name));
     found.cloned().collect()
 }
 
@@ -272,15 +374,27 @@ pub fn verbs(world: &World, selection: Selection) -> Vec<Offer> {
                 return Vec::new();
             };
             let stop = if flight.held_at.is_some() {
-                Offer::act(&command_name!("command-release"), "G", [Action::Release(id)])
+                Offer::act(
+                    &command_name!("command-release"),
+                    "G",
+                    [Action::Release(id)],
+                )
             } else {
                 Offer::act(&command_name!("command-hold"), "G", [Action::Hold(id)])
             };
             vec![
                 Offer::act(&command_name!("command-lose"), "C", [Action::Drop(id)]),
                 stop,
-                Offer::act(&command_name!("command-deliver"), "T", [Action::Fault(Fault::Deliver(id))]),
-                Offer::act(&command_name!("command-duplicate"), "D", [Action::Duplicate(id)]),
+                Offer::act(
+                    &command_name!("command-deliver"),
+                    "T",
+                    [Action::Fault(Fault::Deliver(id))],
+                ),
+                Offer::act(
+                    &command_name!("command-duplicate"),
+                    "D",
+                    [Action::Duplicate(id)],
+                ),
             ]
         }
         Selection::Client(0) => {
@@ -288,14 +402,23 @@ pub fn verbs(world: &World, selection: Selection) -> Vec<Offer> {
                 .clients()
                 .first()
                 .is_some_and(|it| it.current().is_some());
-            let mut verbs = vec![Offer::new(&command_name!("command-write"), "W", Kind::Do, Command::Write)];
+            let mut verbs = vec![Offer::new(
+                &command_name!("command-write"),
+                "W",
+                Kind::Do,
+                Command::Write,
+            )];
             if waits {
                 verbs.push(Offer::act(
                     &command_name!("command-send-again"),
                     "",
                     [Action::SendAgain { to: None }],
                 ));
-                verbs.push(Offer::act(&command_name!("command-stop-waiting"), "", [Action::Abandon]));
+                verbs.push(Offer::act(
+                    &command_name!("command-stop-waiting"),
+                    "",
+                    [Action::Abandon],
+                ));
             }
             verbs
         }
@@ -310,22 +433,38 @@ fn of_server(host: &Host) -> Vec<Offer> {
     let cut_off = Offer::act(&command_name!("command-cut-off"), "I", cut_off(id));
     if !host.is_up() {
         return vec![
-            Offer::act(&command_name!("command-restart"), "C", [Action::Restart(who())]),
+            Offer::act(
+                &command_name!("command-restart"),
+                "C",
+                [Action::Restart(who())],
+            ),
             Offer::act(&command_name!("command-wipe"), "", [Action::Wipe(who())]),
         ];
     }
     if host.is_paused() {
         return vec![
-            Offer::act(&command_name!("command-resume"), "P", [Action::Resume(who())]),
+            Offer::act(
+                &command_name!("command-resume"),
+                "P",
+                [Action::Resume(who())],
+            ),
             crash,
             cut_off,
         ];
     }
     let pause = Offer::act(&command_name!("command-pause"), "P", [Action::Pause(who())]);
     let last = if host.leads() {
-        Offer::act(&command_name!("command-snapshot"), "T", [Action::Snapshot(who())])
+        Offer::act(
+            &command_name!("command-snapshot"),
+            "T",
+            [Action::Snapshot(who())],
+        )
     } else {
-        Offer::act(&command_name!("command-start-election"), "T", [Action::Campaign(who())])
+        Offer::act(
+            &command_name!("command-start-election"),
+            "T",
+            [Action::Campaign(who())],
+        )
     };
     vec![crash, pause, cut_off, last]
 }

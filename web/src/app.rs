@@ -15,10 +15,10 @@ use raftworks_labs::quorum::view::{Asked, Known, LabView};
 use raftworks_labs::{LabParameters, crdt, quorum};
 use raftworks_view::command::{Command, File, Move};
 use raftworks_view::gate::gate;
+use raftworks_view::i18n;
 use raftworks_view::pace::{Pace, next_speed};
 use raftworks_view::page::{Change, Page, Panel, Projection, Room};
 use raftworks_view::picture::film::Subject;
-use raftworks_view::i18n;
 use yew::prelude::*;
 
 use crate::browser;

@@ -197,7 +197,6 @@ fn scenarios(arguments: &ThreatsArguments) -> Result<Vec<Protected>, String> {
 
 /// Formats the outcome of every attack at every protection level.
 fn matrix(rows: &[Row], levels: &[Protection]) -> String {
-    let words = security::words::threats();
     let mut lines = Vec::new();
     let mut previous = None;
     for row in rows {
@@ -205,15 +204,18 @@ fn matrix(rows: &[Row], levels: &[Protection]) -> String {
         let attacker = threat.attacker();
         if previous != Some(attacker) {
             let name = match attacker {
-                Attacker::Stranger => words.stranger,
-                Attacker::Insider => words.insider,
+                Attacker::Stranger => raftworks_labs::t!("security-stranger"),
+                Attacker::Insider => raftworks_labs::t!("security-insider"),
             };
-            let headings = levels.iter().map(|level| words.protections.of(*level));
+            let headings = levels
+                .iter()
+                .map(|level| security::words::protection_name(*level));
             lines.extend(previous.map(|_| Vec::new()));
             lines.push(cells([name].into_iter().chain(headings)));
             previous = Some(attacker);
         }
-        let outcome = |level: &Protection| words.outcomes.of(row.trials[*level as usize].outcome);
+        let outcome =
+            |level: &Protection| security::words::outcome_name(row.trials[*level as usize].outcome);
         let name = format!("  {}", threat.name());
         lines.push(cells(
             [name.as_str()]
@@ -221,12 +223,15 @@ fn matrix(rows: &[Row], levels: &[Protection]) -> String {
                 .chain(levels.iter().map(outcome)),
         ));
     }
-    format!("{}\n{}\n", table(&lines), words.lesson)
+    format!(
+        "{}\n{}\n",
+        table(&lines),
+        raftworks_labs::t!("security-lesson")
+    )
 }
 
 /// Formats one attack, with the reason for its outcome at each protection level.
 fn details(row: &Row, levels: &[Protection]) -> String {
-    let words = security::words::threats();
     let mut out = String::new();
     let scenario = &row.scenarios[0];
     let texts = [&scenario.title, &scenario.about].into_iter();
@@ -248,8 +253,8 @@ fn details(row: &Row, levels: &[Protection]) -> String {
             },
         };
         let (level, outcome) = (
-            words.protections.of(*level),
-            words.outcomes.of(trial.outcome),
+            security::words::protection_name(*level),
+            security::words::outcome_name(trial.outcome),
         );
         lines.push(cells([level, outcome, reason.as_str()]));
     }
@@ -288,27 +293,30 @@ fn alerts(runs: u64, scores: &[Score], as_json: bool) -> String {
         });
         return lines.collect();
     }
-    let words = security::words::threats();
     let percent = |part: u64, whole: u64| match whole {
         0 => words::NO_VALUE.to_owned(),
         _ => format!("{}%", (100 * part + whole / 2) / whole),
     };
-    let delay = format!("{} (ms)", words.delay);
+    let delay = format!("{} (ms)", raftworks_labs::t!("security-delay"));
     let mut rows = vec![cells([
-        words.alarm,
-        words.recall,
-        words.precision,
+        raftworks_labs::t!("security-alarm"),
+        raftworks_labs::t!("security-recall"),
+        raftworks_labs::t!("security-precision"),
         delay.as_str(),
     ])];
     rows.extend(scores.iter().map(|score| {
         vec![
-            words.alarms.of(score.alarm).to_owned(),
+            security::words::alarm_name(score.alarm).to_owned(),
             percent(score.noticed, runs),
             percent(score.noticed, score.noticed + score.false_alarms),
             cell(score.median_us.map_or(f64::NAN, |us| us as f64 / 1_000.0)),
         ]
     }));
-    format!("{}\n\n{}", words.alarmed.with([&runs]), table(&rows))
+    format!(
+        "{}\n\n{}",
+        raftworks_labs::t!("security-alarmed", runs),
+        table(&rows)
+    )
 }
 
 fn evidence(scenario: &Arc<Scenario>, path: &Path) -> Result<u8, String> {

@@ -10,12 +10,13 @@ use raftworks_sim::settings::Distribution;
 use raftworks_sim::{Action, Host, LinkSettings, Span, World};
 
 use super::case::{ElectionTiming, FailoverCase, FailoverResults, TimeoutRange};
-use super::{set_timeouts, words};
+use super::set_timeouts;
 use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
 use crate::experiment::csv::{CsvWriter, format_number};
 use crate::experiment::statistics::Sample;
 use crate::experiment::{Experiment, ExperimentReport, TrialSource};
 use crate::quorum::placement::middle;
+use crate::t;
 use raftworks_view::i18n;
 
 /// The supported mean round-trip times.
@@ -230,13 +231,18 @@ impl TimeoutReport {
 
 impl ExperimentReport for TimeoutReport {
     fn chart(&self, size: ChartSize) -> Option<Chart> {
-        let words = words::elections();
-        let mut curves = vec![self.best.curve(words::timeouts().these)];
+        let mut curves = vec![self.best.curve(t!("timeouts-these"))];
         let current = self.current.as_ref().filter(|_| !self.is_best_in_use());
-        curves.extend(current.map(|current| current.curve(words.yours_now)));
+        curves.extend(current.map(|current| current.curve(t!("elections-yours-now"))));
         let values = curves.iter().flat_map(|curve| curve.sample.values());
         let scale = AxisScale::fitting(values, AxisUnit::Milliseconds);
-        Some(cdf_chart(words.over_after, "", &curves, &scale, size))
+        Some(cdf_chart(
+            t!("elections-over-after"),
+            "",
+            &curves,
+            &scale,
+            size,
+        ))
     }
 
     fn to_csv(&self) -> String {
@@ -261,9 +267,11 @@ impl TimeoutAssessment {
     /// Formats the range in the current language.
     pub(super) fn range_text(&self) -> String {
         let (min_us, max_us) = self.election_timeout;
-        words::elections()
-            .from_to
-            .with([&i18n::span(min_us), &i18n::span(max_us)])
+        t!(
+            "elections-from-to",
+            duration = i18n::span(min_us),
+            other_duration = i18n::span(max_us)
+        )
     }
 
     fn curve(&self, name: &str) -> CdfCurve<'_> {

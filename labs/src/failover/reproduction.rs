@@ -8,7 +8,6 @@ use raftworks_view::page::Room;
 
 use super::case::{Agreement, FailoverResults};
 use super::presets::{FIGURE_16_QUANTILES, FailoverPreset, UPPER_HALF_LEN};
-use super::words;
 use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
 use crate::experiment::csv::CsvWriter;
 use crate::experiment::statistics::Statistic;
@@ -16,6 +15,7 @@ use crate::experiment::{
     Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
 use crate::parameters::LabParameters;
+use crate::t;
 
 /// The experiment that repeats a preset.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -85,28 +85,29 @@ impl MeasuringLab for Reproduction {
     }
 
     fn question() -> &'static str {
-        words::published().question
+        t!("reproduction-question")
     }
 
     fn summary(&self, report: Option<&ReproductionReport>) -> LabSummary {
-        let words = words::published();
         let complete = report.filter(|it| it.results.iter().all(|it| it.is_complete));
         let counts = complete.map(|it| (it.count(Agreement::Matches), it.results.len()));
         LabSummary {
             headline: match counts {
-                None => words.question.to_owned(),
-                Some((matching, total)) if matching == total => words.all_agree.with([&total]),
-                Some((matching, total)) => words.some_agree.with([&matching, &total]),
+                None => t!("reproduction-question").to_owned(),
+                Some((matching, total)) if matching == total => t!("reproduction-all-agree", total),
+                Some((matching, total)) => t!("reproduction-some-agree", matching, total),
             },
-            details: words.what.to_owned(),
+            details: t!("reproduction-what").to_owned(),
         }
     }
 
     fn status(&self, _: Option<&ReproductionReport>, progress: TrialProgress) -> LabStatus {
         LabStatus {
-            text: words::published()
-                .crashes
-                .with([&progress.finished, &progress.total]),
+            text: t!(
+                "reproduction-crashes",
+                finished = progress.finished,
+                total = progress.total
+            ),
             is_finished: progress.remaining() == 0,
         }
     }
@@ -130,11 +131,10 @@ impl ReproductionReport {
         let (upper, lower) = self
             .results
             .split_at(UPPER_HALF_LEN.min(self.results.len()));
-        let words = words::published();
         let rows = |results: &[FailoverResults]| results.iter().map(Figure16Row::new).collect();
         [
-            (words.wider_timeouts, rows(upper)),
-            (words.shorter_timeouts, rows(lower)),
+            (t!("reproduction-wider-timeouts"), rows(upper)),
+            (t!("reproduction-shorter-timeouts"), rows(lower)),
         ]
     }
 
@@ -156,12 +156,12 @@ impl ExperimentReport for ReproductionReport {
             distinct.iter().map(|it| it.curve(short_name(it))).collect();
         let values = curves.iter().flat_map(|curve| curve.sample.values());
         let scale = AxisScale::fitting(values, AxisUnit::Milliseconds);
-        let words = words::elections();
         let legend = match self.preset {
-            FailoverPreset::Figure16 => words.paper,
-            FailoverPreset::WideArea | FailoverPreset::Backoff => words.as_published,
+            FailoverPreset::Figure16 => t!("elections-paper"),
+            FailoverPreset::WideArea | FailoverPreset::Backoff => t!("elections-as-published"),
         };
-        (!curves.is_empty()).then(|| cdf_chart(words.over_after, legend, &curves, &scale, size))
+        (!curves.is_empty())
+            .then(|| cdf_chart(t!("elections-over-after"), legend, &curves, &scale, size))
     }
 
     fn to_csv(&self) -> String {

@@ -3,9 +3,9 @@
 
 use raftworks_sim::scenario::{Us, parse_time};
 use raftworks_sim::{Run, Span, World};
+use raftworks_view::i18n;
 use raftworks_view::link::{LinkError, Pairs, Wanted};
 use raftworks_view::page::Room;
-use raftworks_view::i18n;
 
 use super::advice::{
     DISK_RANGE_US, HEARTBEAT_RANGE_US, NetworkConditions, ROUND_TRIP_RANGE_US, TimeoutReport,
@@ -18,6 +18,7 @@ use crate::experiment::{
 };
 use crate::parameters::{ASK, InvalidValue, LabParameters, parse_parameter};
 use crate::quorum::view::YEAR;
+use crate::t;
 
 /// A text field of the lab's form.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -53,7 +54,12 @@ impl ConditionField {
 
     /// Returns its label in the current language.
     pub fn label(self) -> &'static str {
-        words::timeouts().fields.of(self)
+        match self {
+            ConditionField::RoundTrip => t!("timeouts-fields-round-trip"),
+            ConditionField::RoundTripP99 => t!("timeouts-fields-slow-round-trip"),
+            ConditionField::Disk => t!("timeouts-fields-disk"),
+            ConditionField::Heartbeat => t!("timeouts-fields-heartbeat"),
+        }
     }
 
     fn value_us(self, conditions: &mut NetworkConditions) -> &mut u64 {
@@ -189,7 +195,7 @@ impl MeasuringLab for TimeoutLab {
         }
         let candidates = conditions.candidates();
         if candidates.is_empty() {
-            error.get_or_insert_with(|| words::timeouts().too_lossy.to_owned());
+            error.get_or_insert_with(|| t!("timeouts-too-lossy").to_owned());
         }
         let Span { min_us, max_us, .. } = run.world().settings().election_timeout;
         // The cluster's own timeouts may be too short for a heartbeat interval that was typed in.
@@ -205,29 +211,31 @@ impl MeasuringLab for TimeoutLab {
     }
 
     fn question() -> &'static str {
-        words::timeouts().question
+        t!("timeouts-question")
     }
 
     fn summary(&self, report: Option<&TimeoutReport>) -> LabSummary {
-        let words = words::timeouts();
         let Some(report @ TimeoutReport { best, .. }) = report else {
             return LabSummary {
-                headline: words.question.to_owned(),
-                details: words.how.to_owned(),
+                headline: t!("timeouts-question").to_owned(),
+                details: t!("timeouts-how").to_owned(),
             };
         };
         let quantile =
             |fraction| AxisUnit::Milliseconds.format(best.failover_ms.quantile(fraction));
         let failover = if best.failover_ms.quantile(0.5).is_finite() {
             let spurious = i18n::decimal(best.spurious_per_year, 1);
-            words
-                .more
-                .with([&quantile(0.5), &quantile(0.99), &spurious])
+            t!(
+                "timeouts-more",
+                quantile = quantile(0.5),
+                other_quantile = quantile(0.99),
+                spurious
+            )
         } else {
-            words::experiment().half_never.to_owned()
+            t!("experiment-half-never").to_owned()
         };
         LabSummary {
-            headline: words.advice.with([&best.range_text()]),
+            headline: t!("timeouts-advice", best = best.range_text()),
             details: [failover, describe_current(report).unwrap_or_default()].join(" "),
         }
     }
@@ -236,9 +244,7 @@ impl MeasuringLab for TimeoutLab {
         LabStatus {
             text: match progress.total {
                 0 => String::new(),
-                total => words::published()
-                    .crashes
-                    .with([&progress.finished, &total]),
+                total => t!("reproduction-crashes", finished = progress.finished, total),
             },
             is_finished: progress.remaining() == 0,
         }
@@ -256,21 +262,21 @@ impl MeasuringLab for TimeoutLab {
 
 /// Assesses the timeouts that the user's cluster has now.
 fn describe_current(report: &TimeoutReport) -> Option<String> {
-    let (words, current) = (words::timeouts(), report.current.as_ref()?);
+    let current = report.current.as_ref()?;
     let range = current.range_text();
     Some(if report.is_best_in_use() {
-        words.so_already.to_owned()
+        t!("timeouts-so-already").to_owned()
     } else if report
         .conditions
         .misses_until_timeout(current.election_timeout)
         <= 1
     {
-        words.hasty.with([&range])
+        t!("timeouts-hasty", range)
     } else if current.spurious_per_year > 1.0 {
         let interval = words::length(YEAR / current.spurious_per_year);
-        words.too_many.with([&range, &interval])
+        t!("timeouts-too-many", range, interval)
     } else {
-        words.enough.with([&range])
+        t!("timeouts-enough", range)
     })
 }
 
@@ -320,7 +326,7 @@ mod tests {
             after
                 .summary(Some(&advice))
                 .details
-                .ends_with(words::timeouts().so_already)
+                .ends_with(t!("timeouts-so-already"))
         );
     }
 
@@ -350,6 +356,6 @@ mod tests {
             );
         }
         let lossy = lab("servers 3\nloss 100%\n", [""; 4]);
-        assert_eq!(lossy.error.unwrap(), words::timeouts().too_lossy);
+        assert_eq!(lossy.error.unwrap(), t!("timeouts-too-lossy"));
     }
 }

@@ -14,6 +14,7 @@ use crate::experiment::variant::{ScenarioVariant, SweepParameter};
 use crate::experiment::{
     Experiment, ExperimentReport, LabSummary, Probe, Series, SeriesResults, TrialSource,
 };
+use crate::t;
 
 /// The experiment that measures variants of a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -122,11 +123,14 @@ impl BenchmarkReport {
 
     /// Describes the best variant of a sweep, or else the last variant.
     pub(super) fn summary(&self) -> LabSummary {
-        let (words, last) = (words::measuring(), self.samples.len().saturating_sub(1));
+        let last = self.samples.len().saturating_sub(1);
         let (index, mut details) = if !self.benchmark.swept.is_empty() {
             let best = self.best_index();
             let name = &self.benchmark.variants[best].name;
-            (best, words.best_of.with([name, &self.samples.len()]))
+            (
+                best,
+                t!("performance-best-of", name, count = self.samples.len()),
+            )
         } else if let Some(ratio) = self.ratio_to_baseline(last) {
             (last, describe_ratio(&ratio))
         } else {
@@ -161,29 +165,39 @@ impl BenchmarkReport {
     fn describe_value(&self, index: usize) -> String {
         let metric = self.benchmark.metric;
         match self.value(index) {
-            value if value.is_nan() => words::measuring().nothing.to_owned(),
-            value if value.is_infinite() => words::experiment().half_never.to_owned(),
-            value => words::answers(metric).with([&AxisUnit::of(metric).format(value)]),
+            value if value.is_nan() => t!("performance-nothing").to_owned(),
+            value if value.is_infinite() => t!("experiment-half-never").to_owned(),
+            value => words::answers(metric, &AxisUnit::of(metric).format(value)),
         }
     }
 
     fn describe_interval(&self, index: usize) -> String {
-        let (words, metric) = (words::measuring(), self.benchmark.metric);
+        let metric = self.benchmark.metric;
         let (low, high) = self.samples[index].confidence_interval(metric.statistic());
         let [low, high] = [low, high].map(|value| AxisUnit::of(metric).format(value));
         if low == high {
-            return words.again_and_again.to_owned();
+            return t!("performance-again-and-again").to_owned();
         }
-        [words.again_and_again, " ", &words.sure.with([&low, &high])].concat()
+        [
+            t!("performance-again-and-again"),
+            " ",
+            &t!("performance-sure", low, high),
+        ]
+        .concat()
     }
 }
 
 fn describe_ratio(ratio: &Ratio) -> String {
-    let words = words::measuring();
     match ratio.value {
-        _ if !ratio.is_significant() => words.same.to_owned(),
-        ..1.0 => words.less.with([&format_change(ratio.value)]),
-        _ => words.more.with([&format_change(ratio.value)]),
+        _ if !ratio.is_significant() => t!("performance-same").to_owned(),
+        ..1.0 => t!(
+            "performance-less",
+            format_change = format_change(ratio.value)
+        ),
+        _ => t!(
+            "performance-more",
+            format_change = format_change(ratio.value)
+        ),
     }
 }
 
@@ -198,13 +212,15 @@ impl ExperimentReport for BenchmarkReport {
         } = &self.benchmark;
         let (unit, statistic) = (AxisUnit::of(*metric), metric.statistic());
         let parameter_names: Vec<String> = swept.iter().map(SweepParameter::name).collect();
-        let title = words::experiment()
-            .by
-            .with([&words::measured(*metric).0, &parameter_names.join(", ")]);
+        let title = t!(
+            "experiment-by",
+            measured = words::measured(*metric).0,
+            parameter_names = parameter_names.join(", ")
+        );
         Some(match &swept[..] {
             [] => {
                 let others = variants.iter().skip(1).map(|variant| variant.name.as_str());
-                let names = std::iter::once(words::measuring().as_it_stands).chain(others);
+                let names = std::iter::once(t!("performance-as-it-stands")).chain(others);
                 distribution_chart(*metric, names, &self.samples, size)
             }
             [parameter] => {

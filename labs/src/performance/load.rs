@@ -14,6 +14,7 @@ use crate::experiment::critical_path::Bottleneck;
 use crate::experiment::metric::Metric;
 use crate::experiment::statistics::Sample;
 use crate::experiment::{Experiment, ExperimentReport, LabSummary, Probe, Series, TrialSource};
+use crate::t;
 
 /// The first rate that is tested, in requests per second.
 const MIN_RATE: u64 = 10;
@@ -156,11 +157,14 @@ impl LoadReport {
     }
 
     pub(super) fn summary(&self) -> LabSummary {
-        let (words, rate) = (words::measuring(), self.max_sustained_rate().unwrap_or(0));
+        let rate = self.max_sustained_rate().unwrap_or(0);
         let (headline, details) = match (self.is_complete, self.saturates()) {
-            (false, _) => (words.bears_so_far.with([&rate]), words.more_and_more),
-            (true, true) => (words.bears.with([&rate]), words.saturated),
-            (true, false) => (words.bears.with([&rate]), words.not_tried),
+            (false, _) => (
+                t!("performance-bears-so-far", rate),
+                t!("performance-more-and-more"),
+            ),
+            (true, true) => (t!("performance-bears", rate), t!("performance-saturated")),
+            (true, false) => (t!("performance-bears", rate), t!("performance-not-tried")),
         };
         let details = match &self.bottleneck {
             Some(bottleneck) => [details, " ", &words::bottleneck(bottleneck)].concat(),
@@ -183,9 +187,11 @@ impl ExperimentReport for LoadReport {
         };
         let points: Vec<SweepPoint> = self.levels.iter().map(point).collect();
         let (latency, _) = words::measured(Metric::Latency);
-        let title = words::experiment()
-            .by
-            .with([&latency, &words::measuring().requests_a_second]);
+        let title = t!(
+            "experiment-by",
+            measured = latency,
+            parameter_names = t!("performance-requests-a-second")
+        );
         Some(sweep_chart(&title, &points, AxisUnit::Milliseconds, size))
     }
 

@@ -27,6 +27,7 @@ use crate::experiment::variant::{OverrideError, ScenarioVariant, SweepParameter,
 use crate::experiment::{
     Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
+use crate::t;
 use benchmark::{Benchmark, BenchmarkReport, BottleneckScope};
 use load::{LoadReport, LoadTest};
 use tuning::{Tuning, TuningReport};
@@ -110,20 +111,19 @@ impl MeasuringLab for PerformanceLab {
     }
 
     fn question() -> &'static str {
-        words::measuring().question
+        t!("performance-question")
     }
 
     fn summary(&self, report: Option<&PerformanceReport>) -> LabSummary {
-        let words = words::measuring();
         let mut summary = match report {
             Some(PerformanceReport::Benchmark(report)) => report.summary(),
             Some(PerformanceReport::Tuning(report)) => report.summary(),
             Some(PerformanceReport::Load(report)) => report.summary(),
             None => LabSummary {
-                headline: words.question.to_owned(),
+                headline: t!("performance-question").to_owned(),
                 details: match self.parameters.goal {
-                    PerformanceGoal::MaxLoad => words.more_and_more.to_owned(),
-                    PerformanceGoal::Metric(_) => words.again_and_again.to_owned(),
+                    PerformanceGoal::MaxLoad => t!("performance-more-and-more").to_owned(),
+                    PerformanceGoal::Metric(_) => t!("performance-again-and-again").to_owned(),
                 },
             },
         };
@@ -132,16 +132,20 @@ impl MeasuringLab for PerformanceLab {
     }
 
     fn status(&self, report: Option<&PerformanceReport>, progress: TrialProgress) -> LabStatus {
-        let (words, is_finished) = (words::measuring(), progress.remaining() == 0);
+        let is_finished = progress.remaining() == 0;
         let text = match &self.plan {
             Ok(PerformancePlan::Benchmark(benchmark)) => {
                 let total = benchmark.variants.len() as u64 * SEEDS.end;
                 // The runs that remain once there is a report only look for the bottleneck.
                 let remaining = report.map_or(progress.remaining(), |_| 0);
-                words.runs.with([&total.saturating_sub(remaining), &total])
+                t!(
+                    "performance-runs",
+                    total = total.saturating_sub(remaining),
+                    other_total = total
+                )
             }
             // A search does not know in advance how many runs it needs.
-            _ if !is_finished => words.under_way.to_owned(),
+            _ if !is_finished => t!("performance-under-way").to_owned(),
             _ => String::new(),
         };
         LabStatus { text, is_finished }
@@ -204,7 +208,7 @@ impl ExperimentReport for PerformanceReport {
 /// Returns the text of the user's run, with a client or a crash added if the metric needs one,
 /// and a description of the additions.
 fn measurable_scenario(run: &Run, goal: PerformanceGoal) -> (String, String) {
-    let (mut scenario, words) = (save::with_actions(run), words::measuring());
+    let mut scenario = save::with_actions(run);
     // Expectations hold for the user's seed and settings only.
     scenario.expectations.clear();
     scenario.translations.clear();
@@ -218,11 +222,12 @@ fn measurable_scenario(run: &Run, goal: PerformanceGoal) -> (String, String) {
         PerformanceGoal::Metric(metric)
             if metric.needs_requests() && scenario.cluster.clients.is_empty() =>
         {
-            ("client pause 20ms\n", words.adds_client)
+            ("client pause 20ms\n", t!("performance-adds-client"))
         }
-        PerformanceGoal::Metric(Metric::Failover) if !scenario.steps.iter().any(is_fault) => {
-            ("when leader after 1s crash leader\n", words.adds_crash)
-        }
+        PerformanceGoal::Metric(Metric::Failover) if !scenario.steps.iter().any(is_fault) => (
+            "when leader after 1s crash leader\n",
+            t!("performance-adds-crash"),
+        ),
         _ => ("", ""),
     };
     (scenario.to_string() + line, description.to_owned())
@@ -248,7 +253,7 @@ fn plan(text: &str, parameters: &PerformanceParameters) -> Result<PerformancePla
         0 if parameters.overrides.trim().is_empty() => vec![variant("")?],
         0 => vec![variant("")?, variant(&parameters.overrides)?],
         1 | 2 => sweep(text, &swept).map_err(describe)?,
-        _ => return Err(words::measuring().too_many_lists.to_owned()),
+        _ => return Err(t!("performance-too-many-lists").to_owned()),
     };
     let bottlenecks = if swept.is_empty() {
         BottleneckScope::Last
@@ -266,13 +271,12 @@ fn plan(text: &str, parameters: &PerformanceParameters) -> Result<PerformancePla
 
 /// Parses the overrides as lists of values. Either all lines have a list, or none has.
 fn sweep_parameters(parameters: &PerformanceParameters) -> Result<Vec<SweepParameter>, String> {
-    let words = words::measuring();
     let swept: Vec<SweepParameter> = parameters
         .lines()
         .filter_map(SweepParameter::parse)
         .collect();
     if swept.len() < parameters.lines().count() && (parameters.tunes || !swept.is_empty()) {
-        return Err(words.no_list.to_owned());
+        return Err(t!("performance-no-list").to_owned());
     }
     let counts = swept.iter().map(|parameter| parameter.values.len() as u64);
     let variants = if parameters.tunes {
@@ -282,7 +286,7 @@ fn sweep_parameters(parameters: &PerformanceParameters) -> Result<Vec<SweepParam
     };
     let runs = variants.saturating_mul(SEEDS.end);
     if runs > MAX_RUNS {
-        return Err(words.too_many_runs.with([&runs, &MAX_RUNS]));
+        return Err(t!("performance-too-many-runs", runs, limit = MAX_RUNS));
     }
     Ok(swept)
 }

@@ -7,6 +7,7 @@ use raftworks_view::page::Room;
 use super::words;
 use crate::experiment::metric::Metric;
 use crate::parameters::{ASK, LabParameters, parse_parameter};
+use crate::t;
 
 /// The URL parameter for overrides that are compared or swept.
 const WITH: &str = "with";
@@ -45,7 +46,7 @@ impl PerformanceGoal {
     pub fn label(self) -> &'static str {
         match self {
             PerformanceGoal::Metric(metric) => words::measured(metric).0,
-            PerformanceGoal::MaxLoad => words::measuring().load,
+            PerformanceGoal::MaxLoad => t!("performance-load"),
         }
     }
 }

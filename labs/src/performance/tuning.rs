@@ -6,12 +6,13 @@
 use std::ops::Range;
 
 use super::benchmark::distribution_chart;
-use super::{format_change, samples_to_csv, words};
+use super::{format_change, samples_to_csv};
 use crate::experiment::charts::{Chart, ChartSize};
 use crate::experiment::metric::Metric;
 use crate::experiment::statistics::{Ratio, Sample};
 use crate::experiment::variant::{OverrideError, ScenarioVariant, SweepParameter};
 use crate::experiment::{Experiment, ExperimentReport, LabSummary, Probe, Series, TrialSource};
+use crate::t;
 
 /// The smallest relative improvement that is kept.
 const MIN_IMPROVEMENT: f64 = 0.05;
@@ -168,41 +169,42 @@ impl TuningReport {
 
     /// Describes the outcome of an attempt in the current language.
     pub fn describe(&self, attempt: &TuningAttempt) -> String {
-        let (words, ratio) = (words::measuring(), &attempt.ratio);
+        let ratio = &attempt.ratio;
         let percent = format_change(ratio.value);
         if !ratio.is_significant() || percent == "0" {
-            words.unclear.to_owned()
+            t!("performance-unclear").to_owned()
         } else if !ratio.value.is_finite() {
-            words.worse.to_owned()
+            t!("performance-worse").to_owned()
         } else if attempt.is_kept {
-            words.kept.with([&percent])
+            t!("performance-kept", percent)
         } else if improvement(self.metric, ratio) > 0.0 {
-            words.hardly.with([&percent])
+            t!("performance-hardly", percent)
         } else {
-            words.worse_by.with([&percent])
+            t!("performance-worse-by", percent)
         }
     }
 
     pub(super) fn summary(&self) -> LabSummary {
-        let words = words::measuring();
         let [baseline, best] = self
             .samples
             .each_ref()
             .map(|it| it.get(self.metric.statistic()));
         LabSummary {
             headline: if self.best_lines.is_empty() {
-                words.nothing_better.to_owned()
+                t!("performance-nothing-better").to_owned()
             } else {
-                words.better.with([&format_change(best / baseline)])
+                t!(
+                    "performance-better",
+                    format_change = format_change(best / baseline)
+                )
             },
-            details: words.how_tried.to_owned(),
+            details: t!("performance-how-tried").to_owned(),
         }
     }
 }
 
 impl ExperimentReport for TuningReport {
     fn chart(&self, size: ChartSize) -> Option<Chart> {
-        let words = words::measuring();
         let samples = if self.best_lines.is_empty() {
             &self.samples[..1]
         } else {
@@ -210,7 +212,7 @@ impl ExperimentReport for TuningReport {
         };
         Some(distribution_chart(
             self.metric,
-            [words.as_it_stands, words.best],
+            [t!("performance-as-it-stands"), t!("performance-best")],
             samples,
             size,
         ))

@@ -8,6 +8,7 @@ use raftworks_sim::scenario::{Order, Scenario, Step, When};
 use raftworks_sim::{PROTECTIONS, Protection};
 
 use crate::security::words;
+use crate::t;
 use raftworks_view::i18n;
 
 /// One attack against one protection.
@@ -66,14 +67,13 @@ pub fn view(threat: Threat, protection: Protection, trials: &[Trial]) -> Option<
     let trial = trials.get(place)?;
     let stronger = PROTECTIONS.into_iter().zip(trials).skip(place + 1);
     let mut stronger = stronger.filter(|(_, other)| rank(other.outcome) > rank(trial.outcome));
-    let words = words::threats();
     let stronger = stronger.next().map(|(protection, _)| {
         let tested = Tested { threat, protection };
-        (tested, words.protect.of(protection))
+        (tested, words::protection_button(protection))
     });
     let defended = threat.defended().map(|threat| {
         let tested = Tested { threat, protection };
-        (tested, words.limit)
+        (tested, t!("security-limit"))
     });
     Some(ThreatView {
         headline: format!("{}.", scenario.in_language(language, &scenario.title)),
@@ -88,12 +88,11 @@ pub fn view(threat: Threat, protection: Protection, trials: &[Trial]) -> Option<
 pub fn played(tested: Tested, trial: &Trial) -> Option<Scenario> {
     let Tested { threat, protection } = tested;
     let mut scenario = (*threat.scenario(protection).ok()?).clone();
-    let words = words::threats();
     let came = match trial.outcome {
         Outcome::Broken | Outcome::Caught => return Some(scenario),
-        Outcome::NoLeader => words.is_stuck,
-        Outcome::Read => words.was_read,
-        Outcome::Stopped | Outcome::Harmless => words.fails,
+        Outcome::NoLeader => t!("security-is-stuck"),
+        Outcome::Read => t!("security-was-read"),
+        Outcome::Stopped | Outcome::Harmless => t!("security-fails"),
     };
     let why = why(threat, protection, trial);
     // The sentence of the attack itself is older.
@@ -114,26 +113,24 @@ pub fn played(tested: Tested, trial: &Trial) -> Option<Scenario> {
 
 /// What an attack needs, and does not find.
 pub fn missing(missing: Missing) -> String {
-    let words = words::threats();
     match missing {
-        Missing::Leader => words.needs_leader.to_owned(),
-        Missing::Servers(least) => words.needs_servers.with([&least]),
-        Missing::OddServers => words.needs_odd.to_owned(),
-        Missing::Strangers => words.needs_strangers.to_owned(),
+        Missing::Leader => t!("security-needs-leader").to_owned(),
+        Missing::Servers(least) => t!("security-needs-servers", count = least),
+        Missing::OddServers => t!("security-needs-odd").to_owned(),
+        Missing::Strangers => t!("security-needs-strangers").to_owned(),
     }
 }
 
 /// What a server signed, in its own words.
 pub fn claim(claim: &Claim) -> String {
-    let words = words::threats();
     match claim {
-        Claim::Vote { term, candidate } => words.i_vote.with([term, candidate]),
+        Claim::Vote { term, candidate } => t!("security-i-vote", term, candidate),
         Claim::Entry {
             term,
             index,
             command: Some(command),
-        } => words.entry_is.with([term, index, command]),
-        Claim::Entry { term, index, .. } => words.no_command.with([term, index]),
+        } => t!("security-entry-is", term, index, command),
+        Claim::Entry { term, index, .. } => t!("security-no-command", term, index),
     }
 }
 
@@ -148,31 +145,30 @@ fn rank(outcome: Outcome) -> u8 {
 }
 
 fn why(threat: Threat, protection: Protection, trial: &Trial) -> &'static str {
-    let words = words::threats();
     let insider = threat.attacker() == Attacker::Insider;
     let signed = protection == Protection::Signatures;
     match trial.outcome {
-        Outcome::Stopped if threat == Threat::Phantoms => words.not_signed,
-        _ if threat == Threat::Phantoms => words.nobody_signs,
-        Outcome::Harmless => words.tolerated,
+        Outcome::Stopped if threat == Threat::Phantoms => t!("security-not-signed"),
+        _ if threat == Threat::Phantoms => t!("security-nobody-signs"),
+        Outcome::Harmless => t!("security-tolerated"),
         Outcome::Stopped => match trial.refused {
-            [0, 0, 0, 0] => words.hidden,
-            [0, 0, 0, _] => words.too_many,
-            [0, 0, ..] => words.too_old,
-            [0, ..] => words.repeated,
-            _ if threat == Threat::Removed => words.renewed,
-            _ => words.forged,
+            [0, 0, 0, 0] => t!("security-hidden"),
+            [0, 0, 0, _] => t!("security-too-many"),
+            [0, 0, ..] => t!("security-too-old"),
+            [0, ..] => t!("security-repeated"),
+            _ if threat == Threat::Removed => t!("security-renewed"),
+            _ => t!("security-forged"),
         },
-        Outcome::Caught => words.insider_signs,
-        Outcome::Broken if insider && signed => words.no_proof,
-        Outcome::NoLeader if insider || threat == Threat::Cuts => words.no_key_helps,
-        Outcome::Broken if insider => words.insider_may,
-        Outcome::Read if protection == Protection::Nothing => words.unhidden,
-        _ if protection == Protection::Nothing => words.nothing_protects,
-        Outcome::Broken => words.insider_may,
-        Outcome::Read => words.readable,
-        Outcome::NoLeader if protection == Protection::Keys => words.genuine,
-        Outcome::NoLeader => words.never_arrived,
+        Outcome::Caught => t!("security-insider-signs"),
+        Outcome::Broken if insider && signed => t!("security-no-proof"),
+        Outcome::NoLeader if insider || threat == Threat::Cuts => t!("security-no-key-helps"),
+        Outcome::Broken if insider => t!("security-insider-may"),
+        Outcome::Read if protection == Protection::Nothing => t!("security-unhidden"),
+        _ if protection == Protection::Nothing => t!("security-nothing-protects"),
+        Outcome::Broken => t!("security-insider-may"),
+        Outcome::Read => t!("security-readable"),
+        Outcome::NoLeader if protection == Protection::Keys => t!("security-genuine"),
+        Outcome::NoLeader => t!("security-never-arrived"),
     }
 }
 
@@ -189,7 +185,7 @@ mod tests {
         let trials = PROTECTIONS.map(of);
         let keys = view(Threat::Heartbeat, Protection::Keys, &trials).unwrap();
         assert_eq!(keys.headline, "A dead leader’s last heartbeat.");
-        assert_eq!(keys.why, words::threats().genuine);
+        assert_eq!(keys.why, t!("security-genuine"));
         let numbered = Tested {
             threat: Threat::Heartbeat,
             protection: Protection::Numbers,
@@ -199,7 +195,7 @@ mod tests {
         let numbers = view(Threat::Heartbeat, Protection::Numbers, &trials).unwrap();
         assert_eq!(
             (numbers.why, numbers.better),
-            (words::threats().repeated, None)
+            (t!("security-repeated"), None)
         );
     }
 }

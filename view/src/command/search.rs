@@ -6,16 +6,17 @@ use raftworks_sim::{Action, Rule, Run, Setting, World};
 
 use super::{Command, Kind, Offer, always, verbs};
 use crate::controls::{Effect, Input, Scope, controls};
-use crate::page::{Change, Room};
-use crate::{Selection, scenarios, why, words};
-use crate::t;
 use crate::i18n;
+use crate::page::{Change, Room};
+use crate::t;
+use crate::{Selection, scenarios, why, words};
 
 /// Everything that can be found by a few letters at this moment.
 pub fn all(run: &Run, selection: Selection, labs: fn(&World) -> Vec<Offer>) -> Vec<Offer> {
     let mut all = all_named(run, selection, labs);
     if i18n::language() != i18n::Language::English {
-        let english = i18n::with_language(i18n::Language::English, || all_named(run, selection, labs));
+        let english =
+            i18n::with_language(i18n::Language::English, || all_named(run, selection, labs));
         for (offer, english) in all.iter_mut().zip(english) {
             offer.english = [&english.name, " ", english.also].concat();
         }

@@ -9,8 +9,8 @@ use super::{
     Link, LinkError, Pairs, Source, Wanted, decode, number, pairs, shorten, source, value,
 };
 use crate::embedding::{CONTROLS, Clip, Controls, Embedding, VIEWS, View, find, seek_caption};
-use crate::{pace};
 use crate::i18n;
+use crate::pace;
 
 /// The settings in the URL of an embed.
 #[derive(Clone, PartialEq, Debug)]

@@ -90,6 +90,7 @@ async fn choose(language: Language) -> Option<()> {
 #[wasm_split_helpers::wasm_split(translations, fallible)]
 fn fetch_translations() -> Result<(), wasm_split_helpers::SplitLoaderError> {
     i18n::load_translations();
+    raftworks_labs::i18n::load_translations();
     Ok(())
 }
 

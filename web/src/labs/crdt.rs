@@ -5,16 +5,16 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use raftworks_labs::crdt;
 use raftworks_labs::crdt::view::{
     App, Fact, ORDER, Outcome, Row, WorldsView, cues, draw, outcome, view,
 };
-use raftworks_labs::{crdt, experiment};
 use raftworks_sim::{Action, Run, RunAction, Scenario, Time};
 use raftworks_view::command::Command;
+use raftworks_view::i18n;
 use raftworks_view::pace::Pace as Speed;
 use raftworks_view::pace::application_speed;
 use raftworks_view::t;
-use raftworks_view::i18n;
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -78,7 +78,7 @@ fn begin(player: &Player, app: App) {
 
 #[component]
 fn Worlds(ui: &Ui) -> Html {
-    let (player, words) = (&ui.player, crdt::words::worlds());
+    let player = &ui.player;
     let known = use_memo((), |()| Known::default());
     let outcome = player.with(|run, _| known.outcome(run));
     use_effect_with((player.clone(), outcome), |(player, outcome)| {
@@ -110,7 +110,7 @@ fn Worlds(ui: &Ui) -> Html {
     });
     let (said, more) = match &*shown {
         Some(view) => (view.headline, view.more.as_str()),
-        None if pace.is_some() => (words.too_long, ""),
+        None if pace.is_some() => (raftworks_labs::t!("crdt-too-long"), ""),
         None => return Html::default(),
     };
     let controls = shown.as_ref().as_ref().filter(|_| !is_embed);
@@ -121,7 +121,7 @@ fn Worlds(ui: &Ui) -> Html {
                 <Words ui={ui.clone()} />
             } else {
                 <section class="words" aria-label={t!("player-words")}>
-                    <div class="where">{ questions(ui, words.question) }{ choice }</div>
+                    <div class="where">{ questions(ui, raftworks_labs::t!("crdt-question")) }{ choice }</div>
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(said) }
                         <p class="more">{ more }</p>
@@ -137,7 +137,7 @@ fn Worlds(ui: &Ui) -> Html {
 
 /// The choice of the application, and the facts under the sentence.
 fn controls(ui: &Ui, view: &WorldsView) -> (Html, Html) {
-    let (player, words) = (&ui.player, crdt::words::worlds());
+    let player = &ui.player;
     let change_to = {
         let player = player.clone();
         Callback::from(move |app: App| {
@@ -158,25 +158,25 @@ fn controls(ui: &Ui, view: &WorldsView) -> (Html, Html) {
         change_to.reform(move |_: MouseEvent| app)
     };
     let option = |app: App| {
-        let name = words.apps.of(app).is;
+        let name = crdt::words::app_words(app).is;
         html! { <option selected={name == view.app}>{ name }</option> }
     };
-    let choice = html! { <select aria-label={words.application} {onchange}>{ for ORDER.map(option) }</select> };
+    let choice = html! { <select aria-label={raftworks_labs::t!("crdt-application")} {onchange}>{ for ORDER.map(option) }</select> };
     let mend = ui.press(Command::Act(vec![Action::Heal]));
     let facts = html! {
         <section class="facts lab" data-part="worlds">
             { table(&view.rows) }
             <div class="do">
                 if view.is_cut {
-                    <button type="button" class={weight(view.is_told)} data-does="mend" onclick={mend}>{ words.mend }</button>
+                    <button type="button" class={weight(view.is_told)} data-does="mend" onclick={mend}>{ raftworks_labs::t!("crdt-mend") }</button>
                 }
                 <button type="button" class={weight(view.is_over)} data-does="next-application" onclick={next}>{ view.next.1 }</button>
             </div>
             <details class="folded" data-part="ending" ontoggle={|_| scroll_into_view("[data-part=ending]")}>
-                <summary>{ words.verdicts }</summary>
+                <summary>{ raftworks_labs::t!("crdt-verdicts") }</summary>
                 { table(&view.verdicts) }
                 { for view.conflicts.iter().map(|conflict| html! { <p class="quiet">{ conflict }</p> }) }
-                <a class="plain" href="book/crdts.html" target="_blank" rel="noopener">{ experiment::words::experiment().how }</a>
+                <a class="plain" href="book/crdts.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
             </details>
         </section>
     };
@@ -190,7 +190,6 @@ fn weight(leads_on: bool) -> &'static str {
 
 /// The same facts of both worlds.
 fn table(rows: &[Row]) -> Html {
-    let words = crdt::words::worlds();
     let cell =
         |fact: &Fact| html! { <td class={fact.is_bad.then_some("is-bad")}>{ &fact.text }</td> };
     let row = |(place, row): (usize, &Row)| {
@@ -198,7 +197,7 @@ fn table(rows: &[Row]) -> Html {
     };
     html! {
         <table class="two-worlds">
-            <thead><tr><td></td><th scope="col">{ words.with_raft }</th><th scope="col">{ words.without }</th></tr></thead>
+            <thead><tr><td></td><th scope="col">{ raftworks_labs::t!("crdt-with-raft") }</th><th scope="col">{ raftworks_labs::t!("crdt-without") }</th></tr></thead>
             <tbody>{ for rows.iter().enumerate().map(row) }</tbody>
         </table>
     }

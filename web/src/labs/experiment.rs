@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use raftworks_labs::LabParameters;
 use raftworks_labs::experiment::charts::ChartSize;
-use raftworks_labs::experiment::{Evaluation, ExperimentReport, MeasuringLab, words};
-use raftworks_view::i18n::{language};
+use raftworks_labs::experiment::{Evaluation, ExperimentReport, MeasuringLab};
+use raftworks_view::i18n::language;
 use raftworks_view::t;
 use web_sys::Element;
 use yew::prelude::*;
@@ -60,7 +60,7 @@ where
         evaluation.experiment.summary(evaluation.report.as_ref())
     });
 
-    let (words, report) = (words::experiment(), evaluation.report.as_ref());
+    let report = evaluation.report.as_ref();
     let status = lab.status(report, progress);
     let toggle_stopped = {
         let lab = Rc::clone(&lab);
@@ -73,7 +73,7 @@ where
                     { questions(ui, L::question()) }
                     <span>{ status.text }</span>
                     if !status.is_finished {
-                        <button type="button" class="plain" data-does="stop" onclick={toggle_stopped}>{ if is_stopped { words.go_on } else { words.stop } }</button>
+                        <button type="button" class="plain" data-does="stop" onclick={toggle_stopped}>{ if is_stopped { raftworks_labs::t!("experiment-go-on") } else { raftworks_labs::t!("experiment-stop") } }</button>
                     }
                 </div>
                 <div class="sentence" data-part="sentence" aria-live="polite" aria-busy={(!status.is_finished).to_string()}>
@@ -89,7 +89,7 @@ where
                     if report.is_some() {
                         <SaveMenu<L> command={lab.command()} evaluation={Rc::clone(&evaluation)} />
                     }
-                    <a class="plain" href={L::BOOK_PAGE} target="_blank" rel="noopener">{ words.how }</a>
+                    <a class="plain" href={L::BOOK_PAGE} target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
                 </div>
             </section>
             <section class="picture">

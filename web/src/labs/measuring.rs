@@ -16,7 +16,6 @@ use raftworks_labs::failover::timeouts::{ConditionField, TimeoutLab, TimeoutPara
 use raftworks_labs::performance::{
     PerformanceGoal, PerformanceLab, PerformanceParameters, PerformanceReport,
 };
-use raftworks_labs::{experiment, failover, performance};
 use raftworks_sim::Action;
 use raftworks_view::command::Command;
 use raftworks_view::page::{Change, Room};
@@ -61,9 +60,9 @@ fn apply_timeouts_button(ui: &Ui, actions: Vec<Action>) -> Html {
         ui.run.emit(Command::Page(Change::Room(Room::Explore)));
         ui.run.emit(Command::Act(actions.clone()));
         ui.player
-            .notify(|| failover::words::elections().in_use.to_owned());
+            .notify(|| raftworks_labs::t!("elections-in-use").to_owned());
     });
-    html! { <button type="button" class="pill" data-does="use-these" {onclick}>{ experiment::words::experiment().use_these }</button> }
+    html! { <button type="button" class="pill" data-does="use-these" {onclick}>{ raftworks_labs::t!("experiment-use-these") }</button> }
 }
 
 /// The id of the text field for overrides.
@@ -84,7 +83,7 @@ impl LabControls for PerformanceLab {
     const BOOK_PAGE: &str = "book/measure.html";
 
     fn form(&self, ui: &Ui, report: Option<&PerformanceReport>) -> Html {
-        let (words, goal) = (performance::words::measuring(), self.parameters.goal);
+        let goal = self.parameters.goal;
         let parameters = self.parameters.clone();
         let on_goal = set_parameters(ui, move |event: Event| {
             let select = event.target_dyn_into::<HtmlSelectElement>();
@@ -109,11 +108,11 @@ impl LabControls for PerformanceLab {
         html! {
             <>
                 <div class="asks">
-                    <label><span>{ words.measured }</span><select data-part="measured" onchange={on_goal}>{ for PerformanceGoal::all().map(option) }</select></label>
+                    <label><span>{ raftworks_labs::t!("performance-measured") }</span><select data-part="measured" onchange={on_goal}>{ for PerformanceGoal::all().map(option) }</select></label>
                     if goal != PerformanceGoal::MaxLoad {
                         <label>
-                            <span>{ words.settings }</span>
-                            <input type="text" id={OVERRIDES_ID} list="often-asked" placeholder={words.example} autocomplete="off" spellcheck="false"
+                            <span>{ raftworks_labs::t!("performance-settings") }</span>
+                            <input type="text" id={OVERRIDES_ID} list="often-asked" placeholder={raftworks_labs::t!("performance-example")} autocomplete="off" spellcheck="false"
                                 value={unless_typed(OVERRIDES_ID, &self.parameters.overrides)} onchange={on_overrides} />
                         </label>
                         <datalist id="often-asked">{ for SUGGESTED_OVERRIDES.map(|line| html! { <option value={line} /> }) }</datalist>
@@ -131,7 +130,6 @@ impl LabControls for PerformanceLab {
 
     /// Offers to tune the settings, and afterwards to play the scenario with the best ones.
     fn buttons(self: &Rc<Self>, ui: &Ui, report: Option<&PerformanceReport>) -> Html {
-        let words = performance::words::measuring();
         if let Some(PerformanceReport::Tuning(tuning)) = report
             && let Some(overrides) = tuning.best_overrides()
         {
@@ -142,12 +140,12 @@ impl LabControls for PerformanceLab {
                     ui.run.emit(Command::Page(Change::Room(Room::Explore)));
                 }
             });
-            return html! { <button type="button" class="pill" data-does="use-them" {onclick}>{ words.use_them }</button> };
+            return html! { <button type="button" class="pill" data-does="use-them" {onclick}>{ raftworks_labs::t!("performance-use-them") }</button> };
         }
         let Some(tuned) = self.parameters.tuned() else {
             return Html::default();
         };
-        html! { <button type="button" class="pill" data-does="find-better" onclick={ui.change(tuned.into_change())}>{ words.find_better }</button> }
+        html! { <button type="button" class="pill" data-does="find-better" onclick={ui.change(tuned.into_change())}>{ raftworks_labs::t!("performance-find-better") }</button> }
     }
 }
 
@@ -160,10 +158,10 @@ impl LabControls for ElectionLab {
     }
 
     fn buttons(self: &Rc<Self>, ui: &Ui, _: Option<&ElectionReport>) -> Html {
-        let (words, timing) = (failover::words::elections(), self.0.timing);
+        let timing = self.0.timing;
         let (label, baseline) = match self.0.baseline {
-            None => (words.compare, Some(timing)),
-            Some(_) => (words.compare_no_more, None),
+            None => (raftworks_labs::t!("elections-compare"), Some(timing)),
+            Some(_) => (raftworks_labs::t!("elections-compare-no-more"), None),
         };
         let toggle_baseline = ui.change(ElectionParameters { timing, baseline }.into_change());
         html! {
@@ -314,7 +312,6 @@ impl LabControls for Reproduction {
     const BOOK_PAGE: &str = "book/failover.html";
 
     fn form(&self, _: &Ui, report: Option<&ReproductionReport>) -> Html {
-        let words = failover::words::published();
         let halves = report
             .into_iter()
             .flat_map(ReproductionReport::figure_16_halves);
@@ -329,23 +326,22 @@ impl LabControls for Reproduction {
         html! {
             <>
                 <table class="published">
-                    <thead><tr><td />{ for [words.p50, words.p90, words.p99].map(|name| html! { <th scope="col">{ name }</th> }) }<td /></tr></thead>
+                    <thead><tr><td />{ for [raftworks_labs::t!("reproduction-p50"), raftworks_labs::t!("reproduction-p90"), raftworks_labs::t!("reproduction-p99")].map(|name| html! { <th scope="col">{ name }</th> }) }<td /></tr></thead>
                     { for halves.map(half) }
                 </table>
-                <p class="quiet">{ words.fitted }</p>
+                <p class="quiet">{ raftworks_labs::t!("reproduction-fitted") }</p>
             </>
         }
     }
 }
 
 fn figure_16_row(row: &Figure16Row) -> Html {
-    let words = failover::words::published();
     let cell = |(simulated, published): &(String, String)| html! { <td>{ simulated }<small>{ published }</small></td> };
     let verdict = row.matches.map(|matches| {
         let (symbol, label) = if matches {
-            ("\u{2713}", words.agrees)
+            ("\u{2713}", raftworks_labs::t!("reproduction-agrees"))
         } else {
-            ("\u{2260}", words.differs)
+            ("\u{2260}", raftworks_labs::t!("reproduction-differs"))
         };
         html! { <abbr title={label} aria-label={label}>{ symbol }</abbr> }
     });

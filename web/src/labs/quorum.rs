@@ -5,11 +5,10 @@ use std::rc::Rc;
 
 use raftworks_labs::LabParameters;
 use raftworks_labs::quorum::view::{Asked, Button, Facts, LabView, StepView, advised, outages};
-use raftworks_labs::{experiment, quorum};
 use raftworks_sim::Quorums;
 use raftworks_view::command::Command;
-use raftworks_view::t;
 use raftworks_view::i18n;
+use raftworks_view::t;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -41,11 +40,11 @@ struct LaboratoryProps {
 
 #[component]
 fn Laboratory(props: &LaboratoryProps) -> Html {
-    let (ui, lab, words) = (&props.ui, &props.lab, quorum::words::quorum());
+    let (ui, lab) = (&props.ui, &props.lab);
     html! {
         <>
             <section class="words" aria-label={t!("player-words")}>
-                <div class="where">{ questions(ui, lab.question) }<span>{ words.yours }</span></div>
+                <div class="where">{ questions(ui, lab.question) }<span>{ raftworks_labs::t!("quorum-yours") }</span></div>
                 <div class="sentence" data-part="sentence" aria-live="polite">
                     { headline(&lab.headline) }
                     <p class="more">{ &lab.more }</p>
@@ -64,7 +63,7 @@ fn Laboratory(props: &LaboratoryProps) -> Html {
                         { button(ui, main, "pill", lab.waits.is_some()) }
                     }
                     { for lab.others.iter().map(|other| button(ui, other, "plain", false)) }
-                    <a class="plain" href="book/size-a-cluster.html" target="_blank" rel="noopener">{ experiment::words::experiment().how }</a>
+                    <a class="plain" href="book/size-a-cluster.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
                 </div>
                 if let Some(waits) = &lab.waits {
                     <p class="quiet" role="status">{ waits }</p>
@@ -100,7 +99,7 @@ fn way(ui: &Ui, ways: &[(Button, bool)], steps: &[StepView]) -> Html {
     }
     html! {
         <>
-            <div class="two" role="group" aria-label={quorum::words::quorum().who_decides.name}>{ for ways.iter().map(choice) }</div>
+            <div class="two" role="group" aria-label={raftworks_labs::t!("quorum-who-decides")}>{ for ways.iter().map(choice) }</div>
             <ol class="steps">{ for steps.iter().enumerate().map(step) }</ol>
         </>
     }
@@ -108,7 +107,6 @@ fn way(ui: &Ui, ways: &[(Button, bool)], steps: &[StepView]) -> Html {
 
 /// How many elect, and how many commit.
 fn dials(ui: &Ui, sizes: Quorums, voters: usize) -> Html {
-    let words = quorum::words::quorum();
     let dial = |name: &'static str, value: usize, with: fn(Quorums, usize) -> Quorums| {
         let run = ui.run.clone();
         let oninput = Callback::from(move |event: InputEvent| {
@@ -128,8 +126,8 @@ fn dials(ui: &Ui, sizes: Quorums, voters: usize) -> Html {
     };
     html! {
         <div class="knobs">
-            { dial(words.votes_elect, sizes.election, |sizes, election| Quorums { election, ..sizes }) }
-            { dial(words.copies_commit, sizes.commit, |sizes, commit| Quorums { commit, ..sizes }) }
+            { dial(raftworks_labs::t!("quorum-votes-elect"), sizes.election, |sizes, election| Quorums { election, ..sizes }) }
+            { dial(raftworks_labs::t!("quorum-copies-commit"), sizes.commit, |sizes, commit| Quorums { commit, ..sizes }) }
         </div>
     }
 }
@@ -146,7 +144,7 @@ struct OutagesProps {
 /// guesses first which one is the worst.
 #[component]
 fn Outages(props: &OutagesProps) -> Html {
-    let (chosen, words) = (use_state(|| FIRST), quorum::words::quorum());
+    let chosen = use_state(|| FIRST);
     let asks = use_state(|| browser::load(HAS_GUESSED).is_none());
     let answered = use_state(|| false);
     let onchange = {
@@ -162,7 +160,7 @@ fn Outages(props: &OutagesProps) -> Html {
     });
     let option = |(place, part): (usize, f64)| {
         let percent = i18n::decimal(part * 100.0, 1);
-        html! { <option key={percent.clone()} selected={place == *chosen}>{ words.percent.with([&percent]) }</option> }
+        html! { <option key={percent.clone()} selected={place == *chosen}>{ raftworks_labs::t!("quorum-percent", percent) }</option> }
     };
     let guess = {
         let (asks, answered) = (asks.setter(), answered.setter());
@@ -176,7 +174,7 @@ fn Outages(props: &OutagesProps) -> Html {
     let rows = all.filter(|outage| !*asks || outage.servers <= GUESSED).map(|outage| {
         let is_yours = outage.servers as usize == props.voters;
         let part = format!("{:.0}%", 100.0 * outage.part);
-        let size = words.of_servers.with([&outage.servers]);
+        let size = raftworks_labs::t!("quorum-of-servers", servers = outage.servers);
         if *asks {
             return html! { <li key={outage.servers.to_string()}><button type="button" class="pill is-line" data-guess={outage.servers.to_string()} onclick={guess.clone()}>{ size }</button></li> };
         }
@@ -184,19 +182,19 @@ fn Outages(props: &OutagesProps) -> Html {
             <li key={outage.servers.to_string()} class={is_yours.then_some("is-yours")}>
                 <span>{ size }</span>
                 <svg aria-hidden="true"><line x2={part.clone()} y1="50%" y2="50%" /><circle cx={part} cy="50%" r={if is_yours { "7" } else { "5" }} /></svg>
-                <span>{ outage.length }if let Some(better) = outage.longer_than { <small>{ words.longer_than.with([&better]) }</small> }</span>
+                <span>{ outage.length }if let Some(better) = outage.longer_than { <small>{ raftworks_labs::t!("quorum-longer-than", duration = better) }</small> }</span>
             </li>
         }
     });
     html! {
         <section class={classes!("outages", asks.then_some("asks"))}>
             <div class="panel-head">
-                <h2>{ if *asks { words.guess } else { words.outage } }</h2>
-                <select aria-label={words.each_down} {onchange}>{ for DOWN.into_iter().enumerate().map(option) }</select>
+                <h2>{ if *asks { raftworks_labs::t!("quorum-guess") } else { raftworks_labs::t!("quorum-outage") } }</h2>
+                <select aria-label={raftworks_labs::t!("quorum-each-down")} {onchange}>{ for DOWN.into_iter().enumerate().map(option) }</select>
             </div>
             <ul>{ for rows }</ul>
             if *answered {
-                <p class="more" role="status">{ words.guessed }</p>
+                <p class="more" role="status">{ raftworks_labs::t!("quorum-guessed") }</p>
             }
             if let Some((labels, offer)) = advice.as_ref().as_ref().filter(|_| props.is_real && !*asks) {
                 <p class="more" data-part="advice">{ labels }</p>

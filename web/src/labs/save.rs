@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use raftworks_labs::experiment::charts::ChartSize;
-use raftworks_labs::experiment::{Evaluation, ExperimentReport, MeasuringLab, words};
+use raftworks_labs::experiment::{Evaluation, ExperimentReport, MeasuringLab};
 use yew::prelude::*;
 
 use crate::browser;
@@ -26,7 +26,6 @@ pub(super) fn SaveMenu<L>(props: &SaveMenuProps<L>) -> Html
 where
     L: MeasuringLab,
 {
-    let words = words::experiment();
     let SaveMenuProps {
         command,
         evaluation,
@@ -58,14 +57,14 @@ where
     html! {
         <>
             <details class="menu up" data-menu="save-chart">
-                <summary class="plain">{ words.save }</summary>
+                <summary class="plain">{ raftworks_labs::t!("experiment-save") }</summary>
                 <div class="verbs">
-                    { menu_item("save-svg", words.save_chart, download("svg", "image/svg+xml", svg)) }
-                    { menu_item("save-csv", words.save_table, download("csv", "text/csv", csv)) }
+                    { menu_item("save-svg", raftworks_labs::t!("experiment-save-chart"), download("svg", "image/svg+xml", svg)) }
+                    { menu_item("save-csv", raftworks_labs::t!("experiment-save-table"), download("csv", "text/csv", csv)) }
                     if evaluation.experiment.scenario_text().is_some() {
-                        { menu_item("save-scenario", words.save_scenario, download("raft", "text/plain", scenario)) }
+                        { menu_item("save-scenario", raftworks_labs::t!("experiment-save-scenario"), download("raft", "text/plain", scenario)) }
                     }
-                    { menu_item("copy-command", words.copy_command, copy) }
+                    { menu_item("copy-command", raftworks_labs::t!("experiment-copy-command"), copy) }
                 </div>
             </details>
             if copied.as_ref() == Some(command) {

@@ -5,15 +5,15 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use raftworks_labs::LabParameters;
+use raftworks_labs::security;
 use raftworks_labs::security::view::{
     Attacker, FIRST, Outcome, THREATS, Tested, Threat, Trial, missing, played, try_out, view,
 };
-use raftworks_labs::{experiment, security};
 use raftworks_sim::{PROTECTIONS, Protection, Run, Scenario, Time};
 use raftworks_view::command::Command;
+use raftworks_view::i18n;
 use raftworks_view::page::{Change, Room};
 use raftworks_view::t;
-use raftworks_view::i18n;
 use yew::prelude::*;
 
 use super::proof::{Conviction, convict};
@@ -75,7 +75,6 @@ impl Trying {
 
 #[component]
 fn Threats(ui: &Ui) -> Html {
-    let words = security::words::threats();
     let tested = Tested::of(&ui.page);
     let shows_all = use_state_eq(|| false);
     let tried = use_state(|| Rc::new(TRIED.with_borrow(Clone::clone)));
@@ -135,7 +134,7 @@ fn Threats(ui: &Ui) -> Html {
     html! {
         <>
             <section class="words" aria-label={t!("player-words")}>
-                <div class="where">{ questions(ui, words.question) }<span>{ words.protections.of(protection) }</span></div>
+                <div class="where">{ questions(ui, raftworks_labs::t!("security-question")) }<span>{ security::words::protection_name(protection) }</span></div>
                 if let Some(about) = &about {
                     <div class="sentence" data-part="sentence" aria-live="polite">
                         { headline(&about.headline) }
@@ -147,8 +146,8 @@ fn Threats(ui: &Ui) -> Html {
                 // What stands above them moves them, so that they come with it.
                 if about.is_some() {
                     <div class="do">
-                        <button type="button" class="pill" data-does="play-attack" onclick={on_its_own}>{ words.play }</button>
-                        <button type="button" class="plain" data-does="play-attack-here" onclick={here}>{ words.play_here }</button>
+                        <button type="button" class="pill" data-does="play-attack" onclick={on_its_own}>{ raftworks_labs::t!("security-play") }</button>
+                        <button type="button" class="plain" data-does="play-attack-here" onclick={here}>{ raftworks_labs::t!("security-play-here") }</button>
                         { for better }
                     </div>
                 }
@@ -157,10 +156,10 @@ fn Threats(ui: &Ui) -> Html {
                 if is_caught {
                     <Proof key={threat.name()} ui={ui.clone()} {threat} />
                 }
-                <p class="quiet">{ words.legend }</p>
+                <p class="quiet">{ raftworks_labs::t!("security-legend") }</p>
                 <div class="do">
-                    <button type="button" class="plain" data-does="all-attacks" aria-expanded={shows_all.to_string()} onclick={toggle}>{ if *shows_all { words.show_few } else { words.show_all } }</button>
-                    <a class="plain" href="book/threats.html" target="_blank" rel="noopener">{ experiment::words::experiment().how }</a>
+                    <button type="button" class="plain" data-does="all-attacks" aria-expanded={shows_all.to_string()} onclick={toggle}>{ if *shows_all { raftworks_labs::t!("security-show-few") } else { raftworks_labs::t!("security-show-all") } }</button>
+                    <a class="plain" href="book/threats.html" target="_blank" rel="noopener">{ raftworks_labs::t!("experiment-how") }</a>
                 </div>
             </section>
             <section class="picture">{ matrix(&shown, &tried, tested, &choose) }</section>
@@ -193,11 +192,10 @@ fn play_from(ui: &Ui, scenario: &Scenario, time_us: Option<u64>) {
 
 /// Attacks below each other, protections side by side.
 fn matrix(shown: &[Threat], tried: &Tried, tested: Tested, choose: &Callback<Tested>) -> Html {
-    let words = security::words::threats();
     // Each comes on top of those before it.
     let head = |it: Protection| {
         let plus = if it > Protection::Keys { "+ " } else { "" };
-        html! { <th scope="col" title={words.adds.of(it)}>{ plus }{ words.protections.of(it) }</th> }
+        html! { <th scope="col" title={security::words::protection_description(it)}>{ plus }{ security::words::protection_name(it) }</th> }
     };
     let heads = PROTECTIONS.map(head);
     let group = |attacker: Attacker, name: &'static str| {
@@ -210,21 +208,21 @@ fn matrix(shown: &[Threat], tried: &Tried, tested: Tested, choose: &Callback<Tes
                 let onclick = choose.reform(move |_: MouseEvent| Tested { threat, protection });
                 let outcome = trial.map(|trial| trial.outcome);
                 html! {
-                    <td data-column={words.protections.of(protection)}>if let Some(outcome) = outcome {
-                        <button type="button" data-outcome={outcome.name()} aria-pressed={is_chosen.to_string()} {onclick}>{ words.outcomes.of(outcome) }</button>
+                    <td data-column={security::words::protection_name(protection)}>if let Some(outcome) = outcome {
+                        <button type="button" data-outcome={outcome.name()} aria-pressed={is_chosen.to_string()} {onclick}>{ security::words::outcome_name(outcome) }</button>
                     }</td>
                 }
             });
-            html! { <tr key={threat.name()}><th scope="row">{ words.names.of(threat) }</th>{ for cells }</tr> }
+            html! { <tr key={threat.name()}><th scope="row">{ security::words::threat_name(threat) }</th>{ for cells }</tr> }
         });
         html! { <tbody><tr><th scope="rowgroup" colspan="6">{ name }</th></tr>{ for rows }</tbody> }
     };
     html! {
         <div class="attacks"><table>
-            <caption>{ words.lesson }</caption>
+            <caption>{ raftworks_labs::t!("security-lesson") }</caption>
             <thead><tr><td></td>{ for heads }</tr></thead>
-            { group(Attacker::Stranger, words.stranger) }
-            { group(Attacker::Insider, words.insider) }
+            { group(Attacker::Stranger, raftworks_labs::t!("security-stranger")) }
+            { group(Attacker::Insider, raftworks_labs::t!("security-insider")) }
         </table></div>
     }
 }
@@ -238,7 +236,6 @@ struct ProofProps {
 /// Two signed messages that cannot both be true. What computes signatures is fetched for them.
 #[component]
 fn Proof(props: &ProofProps) -> Html {
-    let words = security::words::threats();
     let found = use_state(|| None::<Conviction>);
     let Some(conviction) = &*found else {
         let (threat, found) = (props.threat, found.setter());
@@ -248,7 +245,7 @@ fn Proof(props: &ProofProps) -> Html {
             convict(&player, threat, move |it| found.set(Some(it)));
         });
         return html! {
-            <div class="do"><button type="button" class="plain" data-does="proof" {onclick}>{ words.evidence }</button></div>
+            <div class="do"><button type="button" class="plain" data-does="proof" {onclick}>{ raftworks_labs::t!("security-evidence") }</button></div>
         };
     };
     let onclick = {
@@ -259,9 +256,9 @@ fn Proof(props: &ProofProps) -> Html {
     };
     html! {
         <div class="proof" role="status">
-            <p>{ words.convicted.with([&conviction.server]) }</p>
+            <p>{ raftworks_labs::t!("security-convicted", server = conviction.server) }</p>
             { for conviction.said.iter().map(|said| html! { <blockquote>{ said }</blockquote> }) }
-            <button type="button" class="plain" data-does="save-evidence" {onclick}>{ words.save_evidence }</button>
+            <button type="button" class="plain" data-does="save-evidence" {onclick}>{ raftworks_labs::t!("security-save-evidence") }</button>
         </div>
     }
 }

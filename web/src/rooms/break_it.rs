@@ -11,14 +11,14 @@ use raftworks_sim::scenario::Order;
 use raftworks_sim::{Action, Rule, Run, Scenario, Setting, Time};
 use raftworks_view::broken::{Broken, broken, failure_without};
 use raftworks_view::command::Command;
+use raftworks_view::i18n;
 use raftworks_view::job::{CounterexampleProgress, CounterexampleQuery};
 use raftworks_view::link::Source;
 use raftworks_view::rules::{example, rules};
 use raftworks_view::scenarios::chapter;
+use raftworks_view::t;
 use raftworks_view::tree::SavedRun;
 use raftworks_view::{told, words};
-use raftworks_view::t;
-use raftworks_view::i18n;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -407,7 +407,9 @@ fn Missing(props: &MissingProps) -> Html {
     let state = search.borrow();
     let progress = match &*state {
         None | Some(Search::Found(_)) => Html::default(),
-        Some(Search::Failed) => html! { <p class="more" role="status">{ t!("break-it-not-found") }</p> },
+        Some(Search::Failed) => {
+            html! { <p class="more" role="status">{ t!("break-it-not-found") }</p> }
+        }
         Some(Search::Works { tried, .. }) => {
             let tried: u64 = tried.iter().flatten().sum();
             html! {

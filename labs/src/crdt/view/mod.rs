@@ -15,6 +15,7 @@ pub use picture::draw;
 pub use verdicts::conflicts;
 
 use crate::crdt::words::{self, AppWords};
+use crate::t;
 use raftworks_view::narration::reading_ms;
 use raftworks_view::pace::APPLICATION_PLAYBACK_S;
 use raftworks_view::words::situations::{capital, number};
@@ -119,8 +120,8 @@ pub fn outcome(run: &Run) -> Option<Outcome> {
 
 /// Both worlds at a moment.
 pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
-    let (words, place) = (words::worlds(), place_of(outcome.app));
-    let (app, next) = (&words.apps.of(outcome.app), (place + 1) % ORDER.len());
+    let place = place_of(outcome.app);
+    let (app, next) = (&words::app_words(outcome.app), (place + 1) % ORDER.len());
     let stage = stage(outcome, now);
     let (headline, more) = sentence(outcome, stage);
     let (counts, is_cut_now) = (outcome.counts_by(now), is_cut(outcome.cut.as_ref(), now));
@@ -134,8 +135,8 @@ pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
     let sides = outcome.cut.iter().flat_map(|cut| &cut.sides).enumerate();
     let row = |(side, servers): (usize, &Vec<ServerId>)| Row {
         name: capital(&match servers.len() {
-            1 => words.side_of_one.to_owned(),
-            count => words.side.with([&number(count)]),
+            1 => t!("crdt-side-of-one").to_owned(),
+            count => t!("crdt-side", count = number(count)),
         }),
         cells: [told(side, 0), told(side, 1)],
     };
@@ -143,11 +144,11 @@ pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
     let agreed = [0, 1].map(|world| agreed(outcome, world, now));
     let do_all_agree = agreed.iter().all(Option::is_some);
     let not_yet = Fact {
-        text: words.not_yet.to_owned(),
+        text: t!("crdt-not-yet").to_owned(),
         is_bad: false,
     };
     rows.push(Row {
-        name: words.agree_on.to_owned(),
+        name: t!("crdt-agree-on").to_owned(),
         cells: agreed.map(|fact| fact.unwrap_or_else(|| not_yet.clone())),
     });
     WorldsView {
@@ -157,13 +158,15 @@ pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
         rows,
         verdicts: verdicts::rows(outcome),
         conflicts: conflicts(outcome),
-        worlds: [(0, words.with_raft), (1, words.without)].map(|(world, name)| WorldView {
-            name,
-            sides: sides_of(outcome)
-                .iter()
-                .map(|side| servers(outcome, world, now, side))
-                .collect(),
-            told: (0..counts.len()).map(|side| told(side, world)).collect(),
+        worlds: [(0, t!("crdt-with-raft")), (1, t!("crdt-without"))].map(|(world, name)| {
+            WorldView {
+                name,
+                sides: sides_of(outcome)
+                    .iter()
+                    .map(|side| servers(outcome, world, now, side))
+                    .collect(),
+                told: (0..counts.len()).map(|side| told(side, world)).collect(),
+            }
         }),
         is_cut: is_cut_now,
         is_told: stage == Stage::Asked,
@@ -171,18 +174,17 @@ pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
         is_over: stage == Stage::After
             && now >= end(outcome)
             && (do_all_agree || !have_converged(outcome)),
-        next: if headline == words.in_time {
-            (outcome.app, words.again)
+        next: if headline == t!("crdt-in-time") {
+            (outcome.app, t!("crdt-again"))
         } else {
-            (ORDER[next], words.apps.of(ORDER[next]).go)
+            (ORDER[next], words::app_words(ORDER[next]).go)
         },
     }
 }
 
 /// What is said. An application's own sentences are for runs of which they are true.
 fn sentence(outcome: &Outcome, stage: Stage) -> (&'static str, String) {
-    let words = words::worlds();
-    let (app, without) = (words.apps.of(outcome.app), &outcome.verdicts[1]);
+    let (app, without) = (words::app_words(outcome.app), &outcome.verdicts[1]);
     let askers: Vec<u32> = outcome.courses[1]
         .requests
         .iter()
@@ -201,23 +203,27 @@ fn sentence(outcome: &Outcome, stage: Stage) -> (&'static str, String) {
         Stage::Before if is_usual => {
             return (
                 app.before,
-                words.soon.with([&sides[0].len(), &sides[1].len()]),
+                t!(
+                    "crdt-soon",
+                    count = sides[0].len(),
+                    other_count = sides[1].len()
+                ),
             );
         }
-        Stage::Before => (words.same_requests, words.the_difference),
-        Stage::Asked if shows_it => (app.during, words.the_difference),
-        Stage::Cut | Stage::Asked => (words.is_cut, words.the_difference),
-        Stage::Mended => (words.is_mended, words.the_difference),
+        Stage::Before => (t!("crdt-same-requests"), t!("crdt-the-difference")),
+        Stage::Asked if shows_it => (app.during, t!("crdt-the-difference")),
+        Stage::Cut | Stage::Asked => (t!("crdt-is-cut"), t!("crdt-the-difference")),
+        Stage::Mended => (t!("crdt-is-mended"), t!("crdt-the-difference")),
         Stage::After if !without.converged && without.conflicts.is_empty() => {
-            (words.not_equal, words.the_difference)
+            (t!("crdt-not-equal"), t!("crdt-the-difference"))
         }
         Stage::After if shows_it && without.converged => (app.after, app.lesson),
         Stage::After if !without.rule_held => {
             let first = conflicts(outcome).into_iter().next();
-            return (words.rule_broken, first.unwrap_or_default());
+            return (t!("crdt-rule-broken"), first.unwrap_or_default());
         }
-        Stage::After if is_usual => (words.in_time, words.nothing_lost),
-        Stage::After => (words.rule_held, words.nothing_lost),
+        Stage::After if is_usual => (t!("crdt-in-time"), t!("crdt-nothing-lost")),
+        Stage::After => (t!("crdt-rule-held"), t!("crdt-nothing-lost")),
     };
     (headline, more.to_owned())
 }
@@ -276,7 +282,7 @@ fn decided_at(outcome: &Outcome) -> Time {
     let [with_raft, without] = &outcome.courses;
     let agreed = with_raft.agreed_at.zip(without.agreed_at);
     // Where requests can be in conflict, the last one may still be.
-    let may_conflict = words::worlds().apps.of(outcome.app).gets.is_some();
+    let may_conflict = words::app_words(outcome.app).gets.is_some();
     let done = without
         .requests
         .iter()
@@ -337,20 +343,21 @@ fn has_conflict(outcome: &Outcome, world: usize, now: Time, servers: &[ServerId]
 
 /// What those were told who asked at one side.
 fn told(app: &AppWords, counts: Counts, is_cut: bool) -> String {
-    let words = words::worlds();
     match (counts.waiting, counts.accepted, counts.refused) {
-        (0, 0, 0) => words.nobody.to_owned(),
-        (0, 0, _) => words.refused.to_owned(),
+        (0, 0, 0) => t!("crdt-nobody").to_owned(),
+        (0, 0, _) => t!("crdt-refused").to_owned(),
         (0, 1, _) if app.gets.is_some() => app.gets.unwrap_or_default().to_owned(),
-        (0, done, _) => words.answered.with([&done]),
-        (1, ..) if is_cut => words.waits.to_owned(),
-        (waiting, ..) if is_cut => words.wait.with([&waiting]),
-        (1, ..) if counts.refused_late > 0 => words.waited_in_vain.to_owned(),
-        (1, ..) => words.waited.to_owned(),
-        (waiting, ..) if counts.refused_late > 0 => words
-            .have_waited_in_vain
-            .with([&waiting, &counts.refused_late]),
-        (waiting, ..) => words.have_waited.with([&waiting]),
+        (0, done, _) => t!("crdt-answered", count = done),
+        (1, ..) if is_cut => t!("crdt-waits").to_owned(),
+        (waiting, ..) if is_cut => t!("crdt-wait", count = waiting),
+        (1, ..) if counts.refused_late > 0 => t!("crdt-waited-in-vain").to_owned(),
+        (1, ..) => t!("crdt-waited").to_owned(),
+        (waiting, ..) if counts.refused_late > 0 => t!(
+            "crdt-have-waited-in-vain",
+            count = waiting,
+            refused = counts.refused_late
+        ),
+        (waiting, ..) => t!("crdt-have-waited", count = waiting),
     }
 }
 
@@ -378,24 +385,25 @@ fn agreed(outcome: &Outcome, world: usize, now: Time) -> Option<Fact> {
 fn person(client: ClientId) -> String {
     // The first client is the reader.
     let place = (client.0 as usize).checked_sub(1);
-    let person = place.and_then(|place| words::worlds().people.get(place));
+    let people = [t!("crdt-person-first"), t!("crdt-person-second")];
+    let person = place.and_then(|place| people.get(place));
     person.map_or_else(|| words::client_name(client.0), |name| (*name).to_owned())
 }
 
 fn shown(value: &Shown) -> String {
-    let words = words::worlds();
     match value {
         Shown::Number(number) => number.to_string(),
         Shown::Money(money) => {
             let sign = if *money < 0 { "\u{2212}" } else { "" };
-            words
-                .money
-                .with([&format!("{sign}{}", money.unsigned_abs())])
+            t!(
+                "crdt-money",
+                amount = format!("{sign}{}", money.unsigned_abs())
+            )
         }
         Shown::Of(clients) => match &clients[..] {
-            [] => words.nobody.to_owned(),
+            [] => t!("crdt-nobody").to_owned(),
             [one] => person(*one),
-            _ => words.both.to_owned(),
+            _ => t!("crdt-both").to_owned(),
         },
     }
 }

@@ -4,8 +4,8 @@
 use std::f64::consts::TAU;
 
 use super::{Fact, WorldView, WorldsView};
-use crate::crdt::words;
 use crate::experiment::charts::Chart;
+use crate::t;
 use raftworks_view::fixed::tenths;
 use raftworks_view::picture::Point;
 use raftworks_view::picture::svg::{Anchor, Drawing};
@@ -115,7 +115,7 @@ impl Area {
             -radius - size - 10.0 * scale,
             radius + size + 10.0 + 14.0 * scale,
         ];
-        let nothing = words::worlds().nobody;
+        let nothing = t!("crdt-nobody");
         let told = world.told.iter().zip(notes);
         for (told, down) in told.filter(|(told, _)| told.text != nothing) {
             let at = middle.plus(0.0, down);

@@ -1,6 +1,7 @@
 //! What the room says and draws at its moments.
 
 use super::*;
+use crate::t;
 use raftworks_view::i18n::{LANGUAGES, Language, set_language};
 
 fn outcome(app: App) -> Outcome {
@@ -88,12 +89,7 @@ fn each_lesson_comes_out_on_the_cluster_of_each_scenario() {
         for app in [App::Bank, App::Likes] {
             let run = Run::new(Arc::new(app.on(own.world()).expect(file.key)), 1);
             let view = at(&super::outcome(&run).expect(file.key), 3_600_000);
-            assert_eq!(
-                view.more,
-                words::worlds().apps.of(app).lesson,
-                "{}",
-                file.key
-            );
+            assert_eq!(view.more, words::app_words(app).lesson, "{}", file.key);
             assert!(view.is_over && !draw(&view, (360.0, 420.0)).drawing.contains("NaN"));
         }
     }
@@ -106,15 +102,20 @@ fn another_scenario_is_told_as_it_goes() {
         .map(|id| format!("client near {id} pause 3s\n"))
         .concat();
     let three = format!("{clients}until 5s\nat 1s partition 1 2 | 3 4 | 5\n");
-    let words = words::worlds();
-    assert_eq!(at(&of(&three).unwrap(), 9_000).headline, words.rule_broken);
+    assert_eq!(
+        at(&of(&three).unwrap(), 9_000).headline,
+        t!("crdt-rule-broken")
+    );
     let end = at(&of(&(three + "at 4s heal")).unwrap(), 9_000);
-    assert_eq!((end.headline, end.conflicts.len()), (words.rule_broken, 2));
+    assert_eq!(
+        (end.headline, end.conflicts.len()),
+        (t!("crdt-rule-broken"), 2)
+    );
     assert!(end.more.ends_with("overdrew the account."), "{}", end.more);
     assert_eq!(cells(&end.verdicts[0]), ["yes", "no"]);
     assert_eq!(
         at(&of("servers 1").unwrap(), 0).headline,
-        words.same_requests
+        t!("crdt-same-requests")
     );
     assert_eq!(of("client every 1ms\nuntil 3600s"), None);
 }

@@ -4,6 +4,7 @@ use crate::crdt::comparison::{Outcome, Verdicts};
 
 use super::{Fact, Row, person};
 use crate::crdt::words;
+use crate::t;
 use raftworks_view::i18n;
 
 /// The most conflicts that are told one by one.
@@ -11,7 +12,6 @@ const MOST_CONFLICTS: usize = 5;
 
 /// The verdicts, side by side.
 pub(super) fn rows(outcome: &Outcome) -> Vec<Row> {
-    let words = words::worlds();
     let row = |name: &str, say: fn(&Verdicts) -> String| Row {
         name: name.to_owned(),
         cells: outcome.verdicts.each_ref().map(|it| Fact {
@@ -19,7 +19,7 @@ pub(super) fn rows(outcome: &Outcome) -> Vec<Row> {
             is_bad: false,
         }),
     };
-    let mut rule = row(words.apps.of(outcome.app).rule, |it| {
+    let mut rule = row(words::app_words(outcome.app).rule, |it| {
         answer(Some(it.rule_held))
     });
     for (cell, verdicts) in rule.cells.iter_mut().zip(&outcome.verdicts) {
@@ -27,43 +27,41 @@ pub(super) fn rows(outcome: &Outcome) -> Vec<Row> {
     }
     vec![
         rule,
-        row(words.linearizable, |it| answer(it.is_linearizable)),
-        row(words.converged, |it| answer(Some(it.converged))),
-        row(words.caught_up, |it| span(it.agreed_after_us)),
-        row(words.slowest, |it| span(it.slowest_us)),
+        row(t!("crdt-linearizable"), |it| answer(it.is_linearizable)),
+        row(t!("crdt-converged"), |it| answer(Some(it.converged))),
+        row(t!("crdt-caught-up"), |it| span(it.agreed_after_us)),
+        row(t!("crdt-slowest"), |it| span(it.slowest_us)),
     ]
 }
 
 fn answer(so: Option<bool>) -> String {
-    let words = words::worlds();
-    so.map_or(words.unknown, |so| if so { words.yes } else { words.no })
-        .to_owned()
+    so.map_or(t!("crdt-unknown"), |so| {
+        if so { t!("crdt-yes") } else { t!("crdt-no") }
+    })
+    .to_owned()
 }
 
 fn span(us: Option<u64>) -> String {
-    us.map_or_else(|| words::worlds().nobody.to_owned(), i18n::span)
+    us.map_or_else(|| t!("crdt-nobody").to_owned(), i18n::span)
 }
 
 /// What was overdrawn, overwritten or undone: when, where, and by whom.
 pub fn conflicts(outcome: &Outcome) -> Vec<String> {
-    let (words, without) = (words::worlds(), &outcome.verdicts[1]);
+    let without = &outcome.verdicts[1];
     let tell = |request: &usize| {
         let request = &outcome.courses[1].requests[*request];
-        let what = words
-            .apps
-            .of(outcome.app)
-            .conflict?
-            .with([&person(request.wish.client)]);
-        Some(
-            words
-                .conflict_at
-                .with([&i18n::time(request.at.0), &request.near, &what]),
-        )
+        let what = words::app_words(outcome.app).conflict?(&person(request.wish.client));
+        Some(t!(
+            "crdt-conflict-at",
+            time = i18n::time(request.at.0),
+            server = request.near,
+            conflict = what
+        ))
     };
     let mut all = without.conflicts.iter().chain(&without.undone);
     let mut told: Vec<String> = all.by_ref().take(MOST_CONFLICTS).filter_map(tell).collect();
     if let more @ 1.. = all.count() {
-        told.push(words.more_conflicts.with([&more]));
+        told.push(t!("crdt-more-conflicts", count = more));
     }
     told
 }

@@ -1,83 +1,9 @@
 //! The laboratory in which applications run with Raft and without.
 
-#![allow(missing_docs, reason = "the fields are messages")]
-
-mod de;
-mod en;
-
-use raftworks_view::i18n::{Language, language};
-pub(crate) use raftworks_view::words::{client_name};
-use raftworks_view::i18n::{span, time};
+pub(crate) use raftworks_view::words::client_name;
 
 use crate::crdt::comparison::App;
-use crate::text::Text;
-
-/// The texts of this file.
-pub struct Worlds {
-    pub question: &'static str,
-    pub application: &'static str,
-    pub with_raft: &'static str,
-    pub without: &'static str,
-    /// What a side of the cut is told: one request, or several.
-    pub waits: &'static str,
-    pub wait: Text<1>,
-    /// The same when the cut is mended.
-    pub waited: &'static str,
-    pub have_waited: Text<1>,
-    /// And were refused then: so many waited, and so many of them.
-    pub waited_in_vain: &'static str,
-    pub have_waited_in_vain: Text<2>,
-    pub answered: Text<1>,
-    pub refused: &'static str,
-    /// What stands beside that.
-    pub side: Text<1>,
-    pub side_of_one: &'static str,
-    pub agree_on: &'static str,
-    pub not_yet: &'static str,
-    /// What a server shows.
-    pub money: Text<1>,
-    pub people: [&'static str; 2],
-    pub both: &'static str,
-    pub nobody: &'static str,
-    /// The sentences that all applications share.
-    pub soon: Text<2>,
-    pub is_cut: &'static str,
-    pub is_mended: &'static str,
-    pub the_difference: &'static str,
-    pub in_time: &'static str,
-    pub nothing_lost: &'static str,
-    pub mend: &'static str,
-    /// For whoever mended the network before anything went wrong.
-    pub again: &'static str,
-    /// Where a run goes otherwise than the application's own scenario.
-    pub same_requests: &'static str,
-    pub rule_held: &'static str,
-    pub rule_broken: &'static str,
-    pub not_equal: &'static str,
-    pub too_long: &'static str,
-    /// What can be said in the end.
-    pub verdicts: &'static str,
-    pub slowest: &'static str,
-    pub caught_up: &'static str,
-    pub converged: &'static str,
-    pub linearizable: &'static str,
-    pub yes: &'static str,
-    pub no: &'static str,
-    pub unknown: &'static str,
-    /// A time, a server, and what went wrong there.
-    pub conflict_at: Text<3>,
-    pub more_conflicts: Text<1>,
-    pub apps: Apps,
-}
-
-texts_of! { Apps(AppWords) for App {
-    bank: App::Bank,
-    likes: App::Likes,
-    name: App::Name,
-    seats: App::Seats,
-    cart: App::Cart,
-    configuration: App::Configuration,
-} }
+use crate::t;
 
 /// What is said of an application.
 #[derive(Clone, Copy)]
@@ -95,17 +21,52 @@ pub struct AppWords {
     /// What must always be so.
     pub rule: &'static str,
     /// What a client did that has to be put right, where that can happen.
-    pub conflict: Option<Text<1>>,
+    pub conflict: Option<fn(&str) -> String>,
     /// What a client gets.
     pub gets: Option<&'static str>,
     /// Goes there.
     pub go: &'static str,
 }
 
-/// Returns the messages in the current language.
-pub fn worlds() -> &'static Worlds {
-    match language() {
-        Language::English => &en::WORLDS,
-        Language::German => &de::WORLDS,
+/// Returns the texts of an application.
+pub fn app_words(app: App) -> AppWords {
+    macro_rules! app_words {
+        ($id:literal, $conflict:expr, $gets:expr) => {
+            AppWords {
+                is: t!($id),
+                before: t!(concat!($id, ".before")),
+                during: t!(concat!($id, ".during")),
+                after: t!(concat!($id, ".after")),
+                lesson: t!(concat!($id, ".lesson")),
+                rule: t!(concat!($id, ".rule")),
+                go: t!(concat!($id, ".go")),
+                conflict: $conflict,
+                gets: $gets,
+            }
+        };
+    }
+    match app {
+        App::Bank => app_words!(
+            "crdt-app-bank",
+            Some(|person| t!("crdt-app-bank-conflict", person)),
+            Some(t!("crdt-app-bank-gets"))
+        ),
+        App::Likes => app_words!("crdt-app-likes", None, None),
+        App::Name => app_words!(
+            "crdt-app-name",
+            Some(|person| t!("crdt-app-name-conflict", person)),
+            Some(t!("crdt-app-name-gets"))
+        ),
+        App::Seats => app_words!("crdt-app-seats", None, None),
+        App::Cart => app_words!(
+            "crdt-app-cart",
+            Some(|person| t!("crdt-app-cart-conflict", person)),
+            None
+        ),
+        App::Configuration => app_words!(
+            "crdt-app-configuration",
+            Some(|person| t!("crdt-app-configuration-conflict", person)),
+            Some(t!("crdt-app-configuration-gets"))
+        ),
     }
 }

@@ -7,7 +7,7 @@ use super::{
     AxisScale, AxisUnit, Chart, ChartSize, LABEL_FONT, TICK_FONT, ellipsize, text_width,
     titled_drawing,
 };
-use crate::experiment::words;
+use crate::t;
 
 /// The result for one value of the parameter.
 #[derive(Clone, PartialEq, Debug)]
@@ -44,19 +44,18 @@ pub fn sweep_chart(title: &str, points: &[SweepPoint], unit: AxisUnit, size: Cha
     let lower = plot.line(|it| it.interval.0).into_iter();
     let upper = plot.line(|it| it.interval.1).into_iter();
     drawing.path("doubt", &path_through(lower.chain(upper.rev()), true), None);
-    let words = words::experiment();
     let lines = [
         (
             "curve",
             "name",
             plot.line(|it| it.p99.unwrap_or(f64::NAN)),
-            words.of_100,
+            t!("experiment-of-100"),
         ),
         (
             "curve is-yours",
             "name is-yours",
             plot.line(|it| it.value),
-            words.of_2,
+            t!("experiment-of-2"),
         ),
     ];
     let needs_labels = points.iter().any(|point| point.p99.is_some());

@@ -13,13 +13,14 @@ pub use replay::{CrashMarker, CrashReplay};
 
 use super::case::{ElectionTiming, FailoverCase, FailoverResults};
 use super::presets::FailoverPreset;
-use super::{set_timeouts, words};
+use super::set_timeouts;
 use crate::experiment::charts::{AxisScale, AxisUnit, CdfCurve, Chart, ChartSize, cdf_chart};
 use crate::experiment::csv::CsvWriter;
 use crate::experiment::statistics::{Statistic, percent_change};
 use crate::experiment::{
     Experiment, ExperimentReport, LabStatus, LabSummary, MeasuringLab, TrialProgress, TrialSource,
 };
+use crate::t;
 use raftworks_view::i18n;
 
 /// The ticks of the time axis. They are fixed, so that moving a slider visibly moves the curve.
@@ -98,14 +99,14 @@ impl MeasuringLab for ElectionLab {
     }
 
     fn question() -> &'static str {
-        words::elections().question
+        t!("elections-question")
     }
 
     fn summary(&self, report: Option<&ElectionReport>) -> LabSummary {
         let comparison = report.and_then(ElectionReport::comparison);
         LabSummary {
             headline: report.map(ElectionReport::headline).unwrap_or_default(),
-            details: comparison.unwrap_or_else(|| words::elections().chance.to_owned()),
+            details: comparison.unwrap_or_else(|| t!("elections-chance").to_owned()),
         }
     }
 
@@ -113,7 +114,7 @@ impl MeasuringLab for ElectionLab {
     fn status(&self, report: Option<&ElectionReport>, _: TrialProgress) -> LabStatus {
         let runs = report.map_or(0, |it| it.current.seeds.len());
         LabStatus {
-            text: words::elections().crashes.with([&runs]),
+            text: t!("elections-crashes", runs),
             is_finished: report.is_some_and(|it| it.current.is_complete),
         }
     }
@@ -137,8 +138,8 @@ impl ElectionReport {
             return String::new();
         }
         match format_failover(self.current.times_ms.quantile(0.5)) {
-            Some(median) => words::elections().half.with([&median]),
-            None => words::experiment().half_never.to_owned(),
+            Some(median) => t!("elections-half", median),
+            None => t!("experiment-half-never").to_owned(),
         }
     }
 
@@ -148,7 +149,6 @@ impl ElectionReport {
         if !self.current.is_complete || !baseline.is_complete {
             return None;
         }
-        let words = words::elections();
         let ratio = self
             .current
             .times_ms
@@ -157,21 +157,20 @@ impl ElectionReport {
         let risks_spurious_elections =
             self.parameters.timing.election_timeout.0 < baseline_timing.election_timeout.0;
         Some(match ratio.value {
-            _ if !ratio.is_significant() => words.same.to_owned(),
+            _ if !ratio.is_significant() => t!("elections-same").to_owned(),
             ..1.0 if risks_spurious_elections => {
-                [&words.less.with([&percent]), " ", words.hasty].concat()
+                [&t!("elections-less", percent), " ", t!("elections-hasty")].concat()
             }
-            ..1.0 => words.less.with([&percent]),
-            value if value.is_finite() => words.more_time.with([&percent]),
-            _ => words::experiment().half_never.to_owned(),
+            ..1.0 => t!("elections-less", percent),
+            value if value.is_finite() => t!("elections-more-time", percent),
+            _ => t!("experiment-half-never").to_owned(),
         })
     }
 
     fn curves(&self) -> Vec<CdfCurve<'_>> {
-        let words = words::elections();
         let results = std::iter::once(&self.current).chain(&self.references);
         let names: Vec<String> = if self.parameters.baseline.is_some() {
-            let roles = [words.yours_now, words.before]
+            let roles = [t!("elections-yours-now"), t!("elections-before")]
                 .into_iter()
                 .zip(results.clone());
             roles
@@ -179,9 +178,13 @@ impl ElectionReport {
                 .collect()
         } else {
             let ranges = REFERENCE_RANGES_MS.map(|(min_ms, max_ms)| {
-                words.from_to.with([&min_ms, &i18n::span(max_ms * 1_000)])
+                t!(
+                    "elections-from-to",
+                    duration = min_ms,
+                    other_duration = i18n::span(max_ms * 1_000)
+                )
             });
-            std::iter::once(words.yours_now.to_owned())
+            std::iter::once(t!("elections-yours-now").to_owned())
                 .chain(ranges)
                 .collect()
         };
@@ -198,10 +201,9 @@ impl ExperimentReport for ElectionReport {
         if size.0 < NARROW_WIDTH {
             curves.truncate(2);
         }
-        let words = words::elections();
         Some(cdf_chart(
-            words.over_after,
-            words.paper,
+            t!("elections-over-after"),
+            t!("elections-paper"),
             &curves,
             &time_scale(),
             size,
@@ -289,7 +291,7 @@ mod tests {
     fn a_timing_is_compared_with_the_baseline() {
         let lab = compared_with_paper(ElectionTiming::PAPER);
         let unchanged = report_of::<ElectionLab>(lab).unwrap();
-        assert_eq!(unchanged.comparison().unwrap(), words::elections().same);
+        assert_eq!(unchanged.comparison().unwrap(), t!("elections-same"));
         assert!(
             lab.command()
                 .contains("--election-timeout 150000us..300000us")
@@ -297,9 +299,7 @@ mod tests {
         let timing = TimingSlider::MinTimeout.set(ElectionTiming::PAPER, 50_000);
         let report = report_of::<ElectionLab>(compared_with_paper(timing)).unwrap();
         let comparison = report.comparison().unwrap();
-        assert!(
-            comparison.contains(" % shorter") && comparison.ends_with(words::elections().hasty)
-        );
+        assert!(comparison.contains(" % shorter") && comparison.ends_with(t!("elections-hasty")));
         let drawing = report.chart(SIZE).unwrap().drawing;
         assert_eq!(drawing.matches("class=\"curve").count(), 2);
         let csv = report.to_csv();

@@ -2,13 +2,13 @@
 
 use raftworks_sim::scenario::{Us, parse_time};
 use raftworks_sim::{Span, World};
+use raftworks_view::i18n;
 use raftworks_view::link::{LinkError, Pairs, Wanted};
 use raftworks_view::page::Room;
-use raftworks_view::i18n;
 
 use crate::failover::case::ElectionTiming;
-use crate::failover::words;
 use crate::parameters::{ASK, InvalidValue, LabParameters, parse_parameter};
+use crate::t;
 
 /// The URL parameter for the baseline.
 const BEFORE: &str = "before";
@@ -114,12 +114,11 @@ impl TimingSlider {
 
     /// Returns the slider's label in the current language.
     pub fn label(self) -> &'static str {
-        let words = words::elections();
         match self {
-            TimingSlider::MinTimeout => words.shortest,
-            TimingSlider::TimeoutSpread => words.random_part,
-            TimingSlider::RoundTrip => words.round_trip,
-            TimingSlider::Disk => words.disk,
+            TimingSlider::MinTimeout => t!("elections-shortest"),
+            TimingSlider::TimeoutSpread => t!("elections-random-part"),
+            TimingSlider::RoundTrip => t!("elections-round-trip"),
+            TimingSlider::Disk => t!("elections-disk"),
         }
     }
 

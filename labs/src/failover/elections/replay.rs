@@ -5,7 +5,7 @@ use raftworks_view::picture::Point;
 
 use super::{ElectionReport, format_failover, time_scale};
 use crate::experiment::charts::{CdfPlot, ChartSize};
-use crate::failover::words;
+use crate::t;
 
 /// The quantiles that get a marker: the median and the maximum.
 const MARKED_QUANTILES: [f64; 2] = [0.5, 1.0];
@@ -33,15 +33,15 @@ pub struct CrashReplay {
 impl ElectionReport {
     /// Returns the markers for a chart of this size.
     pub fn markers(&self, size: ChartSize) -> Vec<CrashMarker> {
-        let (words, scale) = (words::elections(), time_scale());
+        let scale = time_scale();
         let plot = CdfPlot::new(&scale, size);
         let marker = |fraction| {
             let ms = self.current.times_ms.quantile(fraction);
-            let label = format_failover(ms).map(|time| words.watch_one.with([&time]));
+            let label = format_failover(ms).map(|time| t!("elections-watch-one", time));
             Some(CrashMarker {
                 seed: self.nearest_seed(ms)?,
                 at: plot.point(ms, fraction),
-                label: label.unwrap_or_else(|| words.watch_never.to_owned()),
+                label: label.unwrap_or_else(|| t!("elections-watch-never").to_owned()),
             })
         };
         MARKED_QUANTILES.into_iter().filter_map(marker).collect()
@@ -54,13 +54,13 @@ impl ElectionReport {
 
     /// Prepares the run with this seed for playback.
     pub fn replay(&self, seed: u64) -> Option<CrashReplay> {
-        let (words, case) = (words::elections(), &self.current.case);
+        let case = &self.current.case;
         let series = case.series(None).ok()?;
         let failover_ms = *series.probe.run(&series.scenario, seed).first()?;
-        let title = format_failover(failover_ms).map(|time| words.without.with([&time]));
+        let title = format_failover(failover_ms).map(|time| t!("elections-without", time));
         let mut scenario = Scenario::clone(&series.scenario);
         scenario.seed = seed;
-        scenario.title = title.unwrap_or_else(|| words.without_end.to_owned());
+        scenario.title = title.unwrap_or_else(|| t!("elections-without-end").to_owned());
         Some(CrashReplay {
             scenario,
             crash_time: case.crash_time(seed),

@@ -7,9 +7,12 @@ use raftworks_sim::{Action, Host, Members, ServerId, World};
 
 use super::{Asked, Button};
 use crate::parameters::LabParameters;
-use crate::quorum::words::{self, decimal, servers, situations::number};
+use crate::quorum::words::{self, servers};
+use crate::t;
 use raftworks_view::command::Command;
+use raftworks_view::i18n::decimal;
 use raftworks_view::settings::governing;
+use raftworks_view::words::situations::number;
 
 /// For clusters of these sizes it is said how long they are out of service.
 const SIZES: std::ops::RangeInclusive<u64> = 3..=7;
@@ -54,7 +57,7 @@ pub fn outages(down: f64) -> Vec<Outage> {
 /// Which voters would do better than the present ones, and the button that makes it so. Each
 /// server is down for this part of the time.
 pub fn advised(world: &World, down: f64) -> Option<(String, Button)> {
-    let (words, configuration) = (words::quorum(), governing(world)?);
+    let configuration = governing(world)?;
     let members = configuration
         .members()
         .filter(|_| !configuration.is_joint())?;
@@ -95,15 +98,21 @@ pub fn advised(world: &World, down: f64) -> Option<(String, Button)> {
         let change = way.into_iter().next()?.change?;
         let remove = Command::Act(vec![Action::Change { change, by: None }]);
         return Some((
-            words.better_without.with([&gone, &before, &after]),
-            Button::new("advice", words.remove.with([&gone]), remove),
+            t!("quorum-better-without", server = gone, before, after),
+            Button::new("advice", t!("quorum-remove", server = gone), remove),
         ));
     }
     let (wanted, way) = (better.voters, Way::OneByOne);
     let add = Command::Page(Asked::Members { wanted, way }.into_change());
     let (comes, failures) = (servers(&comes), number(better.failures.1));
     Some((
-        words.better_with.with([&comes, &failures, &before, &after]),
-        Button::new("advice", words.add.with([&comes]), add),
+        t!(
+            "quorum-better-with",
+            server = comes,
+            failures,
+            before,
+            after
+        ),
+        Button::new("advice", t!("quorum-add", server = comes), add),
     ))
 }

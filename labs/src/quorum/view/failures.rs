@@ -8,6 +8,7 @@ use raftworks_sim::{Action, Configuration, Host, Selector, ServerId, World};
 use super::{Asked, Button, Facts, Known, LabView, Turned, risk};
 use crate::parameters::LabParameters;
 use crate::quorum::words;
+use crate::t;
 use raftworks_view::command::Command;
 use raftworks_view::picture::Imagined;
 
@@ -40,7 +41,7 @@ pub(super) fn view(
     turned: &Turned,
     known: &Known,
 ) -> LabView {
-    let (words, actions) = (words::quorum(), actions(world, turned));
+    let actions = actions(world, turned);
     // Tried on a copy, so that the simulator itself says what comes of it.
     let tried = (!actions.is_empty()).then(|| {
         let mut tried = world.clone();
@@ -54,11 +55,14 @@ pub(super) fn view(
     let off = tried.hosts().iter().filter(|host| !runs(host));
     let off: Vec<ServerId> = off.map(Host::id).collect();
     let mut view = LabView {
-        question: words.title,
-        more: words.tap.to_owned(),
+        question: t!("quorum-title"),
+        more: t!("quorum-tap").to_owned(),
         facts: Facts::Outages,
         picture: Imagined {
-            labels: off.iter().map(|&id| (id, words.off.to_owned())).collect(),
+            labels: off
+                .iter()
+                .map(|&id| (id, t!("quorum-off").to_owned()))
+                .collect(),
             links: turned.links.clone(),
             ..Imagined::default()
         },
@@ -66,10 +70,10 @@ pub(super) fn view(
     };
     let put_back = Command::Page(Asked::default().into_change());
     if !actions.is_empty() || turned.recounts {
-        view.main = Some(Button::new("turn-back", words.put_back, put_back));
+        view.main = Some(Button::new("turn-back", t!("quorum-put-back"), put_back));
     }
     if !actions.is_empty() && !turned.recounts {
-        let do_it = Button::new("do-it", words.do_it, Command::Act(actions));
+        let do_it = Button::new("do-it", t!("quorum-do-it"), Command::Act(actions));
         view.others.push(do_it);
     }
     let all = configuration.all().into_iter();
@@ -79,7 +83,7 @@ pub(super) fn view(
     let outlook = match known.outlook(configuration, tried) {
         Ok(outlook) => outlook,
         Err(TooMany(voters)) => {
-            view.headline = words.too_many.with([&voters]);
+            view.headline = t!("quorum-too-many", count = voters);
             return view;
         }
     };
@@ -89,7 +93,7 @@ pub(super) fn view(
         let needed = outlook
             .needed
             .iter()
-            .map(|&id| (id, words.needed.to_owned()));
+            .map(|&id| (id, t!("quorum-needed").to_owned()));
         view.picture.labels.extend(needed);
         view.picture.together = vec![outlook.needed];
         if let Some(winners) = winners(tried, &heard) {
@@ -97,15 +101,15 @@ pub(super) fn view(
         }
         return view;
     }
-    words.nobody.clone_into(&mut view.headline);
-    words.no_quorum.clone_into(&mut view.more);
+    t!("quorum-nobody").clone_into(&mut view.headline);
+    t!("quorum-no-quorum").clone_into(&mut view.more);
     match recounted(&heard, &silent) {
         Some(apart) if turned.recounts => {
             view.picture.off.clear();
             view.picture.labels.clear();
             let mut view = risk(view, &apart);
             view.more.push(' ');
-            view.more.push_str(words.only_cut_off);
+            view.more.push_str(t!("quorum-only-cut-off"));
             view
         }
         Some(_) => {
@@ -115,7 +119,7 @@ pub(super) fn view(
             });
             let recount = Command::Page(asked.into_change());
             view.others
-                .push(Button::new("recount", words.recount, recount));
+                .push(Button::new("recount", t!("quorum-recount"), recount));
             view
         }
         None => view,

@@ -9,6 +9,7 @@ use raftworks_sim::{
 use super::{Asked, Button, Facts, Known, LabView, StepView};
 use crate::parameters::LabParameters;
 use crate::quorum::words::{self, servers};
+use crate::t;
 use raftworks_view::command::Command;
 use raftworks_view::page::{Change, Panel};
 use raftworks_view::picture::Imagined;
@@ -24,10 +25,9 @@ pub(super) fn view(
     (wanted, way): (&[ServerId], Way),
     known: &Known,
 ) -> LabView {
-    let words = words::quorum();
     let ways = [
-        (Way::OneByOne, "one-by-one", words.one_by_one),
-        (Way::AtOnce, "at-once", words.at_once),
+        (Way::OneByOne, "one-by-one", t!("quorum-one-by-one")),
+        (Way::AtOnce, "at-once", t!("quorum-at-once")),
     ];
     let ways = ways.into_iter().map(|(other, name, label)| {
         let wanted = wanted.to_vec();
@@ -36,30 +36,30 @@ pub(super) fn view(
         (Button::new(name, label, command), other == way)
     });
     let mut view = LabView {
-        question: words.who_decides.name,
+        question: t!("quorum-who-decides"),
         picture: picture(world, configuration.voters(), wanted),
         ..LabView::default()
     };
     let asked = (configuration.clone(), wanted.to_vec(), way, world.leader());
     let steps = known.steps(asked, DOWN);
     let other = Command::Page(Change::Panel(Panel::Members));
-    let other = Button::new("members", words.members, other);
+    let other = Button::new("members", t!("quorum-members"), other);
     match &steps {
         Ok(steps) if steps.is_empty() => {
             view.headline = match wanted.len() {
-                1 => words.one_decides.to_owned(),
-                voters => capital(&words.decide.with([&number(voters)])),
+                1 => t!("quorum-one-decides").to_owned(),
+                voters => capital(&t!("quorum-decide", voters = number(voters))),
             };
-            words.tap_members.clone_into(&mut view.more);
+            t!("quorum-tap-members").clone_into(&mut view.more);
         }
         Ok(steps) => {
             let asked = steps.iter().filter(|step| step.change.is_some()).count();
             view.headline = match asked {
-                0 | 1 => words.one_step.to_owned(),
-                _ => capital(&words.steps.with([&number(asked)])),
+                0 | 1 => t!("quorum-one-step").to_owned(),
+                _ => capital(&t!("quorum-steps", count = number(asked))),
             };
             let least = steps.iter().map(|step| step.failures).min();
-            view.more = words.on_the_way.with([&may_fail(least.unwrap_or(0))]);
+            view.more = t!("quorum-on-the-way", may_fail = may_fail(least.unwrap_or(0)));
             if let Some(change) = steps[0].change.clone() {
                 let label = does(&steps[0]);
                 let action = Action::Change { change, by: None };
@@ -68,13 +68,13 @@ pub(super) fn view(
             }
         }
         Err(why) => {
-            words.no_way.clone_into(&mut view.headline);
+            t!("quorum-no-way").clone_into(&mut view.headline);
             view.more = match why {
                 NoWay::Members(error) => {
                     let refusal = Refusal::Members(error.clone());
                     words::why_skipped(&Skipped::Refused(refusal))
                 }
-                NoWay::TooMany(too_many) => words.too_many.with([&too_many.0]),
+                NoWay::TooMany(too_many) => t!("quorum-too-many", count = too_many.0),
             };
         }
     }
@@ -89,10 +89,9 @@ pub(super) fn view(
 
 /// Who votes then, who comes and who goes.
 fn picture(world: &World, now: &[ServerId], wanted: &[ServerId]) -> Imagined {
-    let words = words::quorum();
     let labels = |id: &ServerId| match (now.contains(id), wanted.contains(id)) {
-        (false, true) => Some((*id, words.comes.to_owned())),
-        (true, false) => Some((*id, words.goes.to_owned())),
+        (false, true) => Some((*id, t!("quorum-comes").to_owned())),
+        (true, false) => Some((*id, t!("quorum-goes").to_owned())),
         _ => None,
     };
     let ids: Vec<ServerId> = world.hosts().iter().map(Host::id).collect();
@@ -115,44 +114,41 @@ fn refused(world: &World, action: &Action) -> Option<String> {
 }
 
 fn told(step: &Step) -> StepView {
-    let words = words::quorum();
     let warning = step.warning.map(|warning| match warning {
-        Warning::Fewer => words.fewer,
-        Warning::Even => words.even_buys_nothing,
+        Warning::Fewer => t!("quorum-fewer"),
+        Warning::Even => t!("quorum-even-buys-nothing"),
     });
     StepView {
         does: does(step),
         tolerates: may_fail(step.failures),
-        warning: warning.or(step.is_joint.then_some(words.while_both)),
+        warning: warning.or(step.is_joint.then_some(t!("quorum-while-both"))),
     }
 }
 
 /// So many may fail, within a sentence.
 fn may_fail(failures: usize) -> String {
-    let words = words::quorum();
     match failures {
-        0 => words.none_fails.to_owned(),
-        1 => words.one_fails.to_owned(),
-        _ => words.many_fail.with([&number(failures)]),
+        0 => t!("quorum-none-fails").to_owned(),
+        1 => t!("quorum-one-fails").to_owned(),
+        _ => t!("quorum-many-fail", failures = number(failures)),
     }
 }
 
 /// What a step does, as a label.
 fn does(step: &Step) -> String {
-    let words = words::quorum();
     let one = |who: &Selector| match who {
         Selector::Server(id) => servers(&[*id]),
         other => other.to_string(),
     };
     match &step.change {
-        None => words.by_itself.to_owned(),
-        Some(MemberChange::AddLearner(who)) => words.teach.with([&one(who)]),
-        Some(MemberChange::AddVoter(who)) => words.add.with([&one(who)]),
-        Some(MemberChange::Remove(who)) => words.remove.with([&one(who)]),
+        None => t!("quorum-by-itself").to_owned(),
+        Some(MemberChange::AddLearner(who)) => t!("quorum-teach", servers = one(who)),
+        Some(MemberChange::AddVoter(who)) => t!("quorum-add", server = one(who)),
+        Some(MemberChange::Remove(who)) => t!("quorum-remove", server = one(who)),
         Some(MemberChange::Replace { members, .. }) if !step.is_joint => {
-            words.teach.with([&servers(&members.learners)])
+            t!("quorum-teach", servers = servers(&members.learners))
         }
         Some(MemberChange::Leave) => raftworks_view::t!("status-end-joint").to_owned(),
-        Some(_) => words.all_change.to_owned(),
+        Some(_) => t!("quorum-all-change").to_owned(),
     }
 }

@@ -18,6 +18,7 @@ use crate::quorum::overlap::{Apart, Risk};
 use raftworks_sim::{Quorums, Rule, World};
 
 use crate::quorum::words;
+use crate::t;
 use raftworks_view::command::Command;
 use raftworks_view::picture::Imagined;
 
@@ -100,8 +101,8 @@ pub struct StepView {
 pub fn lab(world: &World, asked: &Asked, known: &Known) -> LabView {
     let Some(configuration) = raftworks_view::settings::governing(world) else {
         return LabView {
-            question: words::quorum().title,
-            headline: words::quorum().nobody.to_owned(),
+            question: t!("quorum-title"),
+            headline: t!("quorum-nobody").to_owned(),
             ..LabView::default()
         };
     };
@@ -121,17 +122,22 @@ pub fn lab(world: &World, asked: &Asked, known: &Known) -> LabView {
 
 /// Marks two quorums that share no server, and leads to a run in which that does harm.
 fn risk(mut view: LabView, apart: &Apart) -> LabView {
-    let words = words::quorum();
     let [first, second] = apart.quorums.each_ref().map(|ids| words::servers(ids));
     let (headline, more) = match apart.risk {
-        Risk::TwoLeaders => (words.two_leaders, words.elected_by.with([&first, &second])),
-        Risk::LostWrite => (words.lost_write, words.unknown_to.with([&first, &second])),
+        Risk::TwoLeaders => (
+            t!("quorum-two-leaders"),
+            t!("quorum-elected-by", first, second),
+        ),
+        Risk::LostWrite => (
+            t!("quorum-lost-write"),
+            t!("quorum-unknown-to", first, second),
+        ),
     };
     headline.clone_into(&mut view.headline);
     view.more = more;
     view.picture.together = apart.quorums.to_vec();
     view.picture.is_wrong = true;
-    let watch = |rule| Button::new("watch", words.watch, Command::TakeAway(rule));
+    let watch = |rule| Button::new("watch", t!("quorum-watch"), Command::TakeAway(rule));
     let watch = Rule::find(apart.risk.rule()).map(watch);
     let before = std::mem::replace(&mut view.main, watch);
     view.others.splice(0..0, before);

@@ -4,8 +4,10 @@ use crate::quorum::placement::leaders;
 use raftworks_sim::{Action, Configuration, Selector, ServerId, World};
 
 use super::{Button, Facts, LabView};
-use crate::quorum::words::{self, servers, span};
+use crate::quorum::words::servers;
+use crate::t;
 use raftworks_view::command::{Command, verb_of};
+use raftworks_view::i18n::span;
 use raftworks_view::picture::Imagined;
 use raftworks_view::words::situations::capital;
 
@@ -14,9 +16,9 @@ const WORTH: f64 = 0.1;
 
 /// How soon a write is committed, with each of them.
 pub(super) fn view(world: &World, configuration: &Configuration) -> LabView {
-    let (words, all) = (words::quorum(), leaders(world, configuration));
+    let all = leaders(world, configuration);
     let view = LabView {
-        question: words.who_leads.name,
+        question: t!("quorum-who-leads"),
         facts: Facts::Nothing,
         picture: Imagined {
             labels: all.iter().map(|(id, takes)| (*id, span(*takes))).collect(),
@@ -26,8 +28,8 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> LabView {
     };
     let (Some(&(best, quickest)), Some(&(_, slowest))) = (all.first(), all.last()) else {
         return LabView {
-            headline: words.nobody.to_owned(),
-            more: words.no_quorum.to_owned(),
+            headline: t!("quorum-nobody").to_owned(),
+            more: t!("quorum-no-quorum").to_owned(),
             ..view
         };
     };
@@ -36,22 +38,33 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> LabView {
     let now = all.iter().find(|(id, _)| Some(*id) == world.leader());
     let (headline, more) = match now {
         _ if !is_worth(slowest) => (
-            words.any_may_lead.to_owned(),
-            words.commits_after.with([&span(quickest)]),
+            t!("quorum-any-may-lead").to_owned(),
+            t!("quorum-commits-after", duration = span(quickest)),
         ),
         Some(&(id, takes)) if !is_worth(takes) => (
-            capital(&words.leads_well.with([&name(id)])),
-            words.others_take.with([&span(takes), &span(slowest)]),
+            capital(&t!("quorum-leads-well", server = name(id))),
+            t!(
+                "quorum-others-take",
+                duration = span(takes),
+                slowest = span(slowest)
+            ),
         ),
         Some(&(id, takes)) => (
-            capital(&words.should_lead.with([&name(best)])),
-            words
-                .instead_of
-                .with([&span(quickest), &span(takes), &name(id)]),
+            capital(&t!("quorum-should-lead", server = name(best))),
+            t!(
+                "quorum-instead-of",
+                duration = span(quickest),
+                current = span(takes),
+                leader = name(id)
+            ),
         ),
         None => (
-            capital(&words.should_lead.with([&name(best)])),
-            words.others_take.with([&span(quickest), &span(slowest)]),
+            capital(&t!("quorum-should-lead", server = name(best))),
+            t!(
+                "quorum-others-take",
+                duration = span(quickest),
+                slowest = span(slowest)
+            ),
         ),
     };
     let hand_over = now.filter(|(_, takes)| is_worth(*takes)).map(|_| {
@@ -61,7 +74,7 @@ pub(super) fn view(world: &World, configuration: &Configuration) -> LabView {
     });
     LabView {
         headline,
-        more: [&more, " ", words.how_soon].concat(),
+        more: [&more, " ", t!("quorum-how-soon")].concat(),
         main: hand_over,
         ..view
     }

@@ -4,7 +4,8 @@ use crate::quorum::plan::Way;
 use raftworks_sim::{Members, Quorums, ServerId, World};
 
 use crate::parameters::LabParameters;
-use crate::quorum::words::{self, Named};
+use crate::quorum::words::Named;
+use crate::t;
 use raftworks_view::Selection;
 use raftworks_view::command::{Command, Kind, Offer};
 use raftworks_view::page::{Change, Room, toggle};
@@ -71,7 +72,6 @@ impl Asked {
 
 /// The questions of the laboratories, for this cluster.
 pub fn questions(world: &World) -> Vec<Offer> {
-    let words = words::quorum();
     let offer = |name: &str, also, change| Offer {
         name: name.to_owned(),
         also,
@@ -82,17 +82,35 @@ pub fn questions(world: &World) -> Vec<Offer> {
     };
     let named = |named: &Named, asked: Asked| offer(named.name, named.also, asked.into_change());
     let mut all = vec![offer(
-        words.title,
+        t!("quorum-title"),
         raftworks_view::t!("command-labs.also"),
         Change::Room(Room::Labs),
     )];
-    all.push(named(&words.who_leads, Asked::Leader));
+    all.push(named(
+        &Named {
+            name: t!("quorum-who-leads"),
+            also: t!("quorum-who-leads.also"),
+        },
+        Asked::Leader,
+    ));
     if let Some(members) = governing(world).and_then(|it| it.members()) {
         let wanted = members.voters().to_vec();
         let less = tempting(members);
         let way = Way::default();
-        all.push(named(&words.who_decides, Asked::Members { wanted, way }));
-        all.push(named(&words.is_less_enough, Asked::Sizes(less)));
+        all.push(named(
+            &Named {
+                name: t!("quorum-who-decides"),
+                also: t!("quorum-who-decides.also"),
+            },
+            Asked::Members { wanted, way },
+        ));
+        all.push(named(
+            &Named {
+                name: t!("quorum-is-less-enough"),
+                also: t!("quorum-is-less-enough.also"),
+            },
+            Asked::Sizes(less),
+        ));
     }
     all
 }

@@ -6,18 +6,18 @@ use raftworks_sim::{Action, Configuration, MemberChange, Members, Quorums as Siz
 
 use super::{Button, Facts, LabView, risk};
 use crate::quorum::words;
+use crate::t;
 use raftworks_view::command::Command;
 
 /// What comes of it when so many elect, and so many commit.
 pub(super) fn view(configuration: &Configuration, sizes: Sizes) -> LabView {
-    let words = words::quorum();
     let voters = configuration.voters();
     let sizes = Sizes {
         election: sizes.election.clamp(1, voters.len().max(1)),
         commit: sizes.commit.clamp(1, voters.len().max(1)),
     };
     let view = LabView {
-        question: words.is_less_enough.name,
+        question: t!("quorum-is-less-enough"),
         facts: Facts::Sizes(sizes),
         ..LabView::default()
     };
@@ -36,8 +36,8 @@ pub(super) fn view(configuration: &Configuration, sizes: Sizes) -> LabView {
         .is_some_and(|members| members.quorums() != sizes);
     LabView {
         headline: words::may_fail(voters.len(), 0, failures, voters),
-        more: words.all_meet.to_owned(),
-        main: is_new.then(|| Button::new("use-these", words::experiment().use_these, use_these)),
+        more: t!("quorum-all-meet").to_owned(),
+        main: is_new.then(|| Button::new("use-these", t!("experiment-use-these"), use_these)),
         ..view
     }
 }

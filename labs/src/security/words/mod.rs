@@ -1,139 +1,89 @@
 //! The laboratory of attacks on messages.
 
-#![allow(missing_docs, reason = "the fields are messages")]
-
-mod de;
-mod en;
-
-use raftworks_view::i18n::{Language, language};
-
 use crate::security::{Alarm, Outcome, Threat};
+use crate::t;
 use raftworks_sim::Protection;
 
-use crate::text::Text;
-
-/// The texts of this file.
-pub struct Threats {
-    pub question: &'static str,
-    pub attack: &'static str,
-    pub stranger: &'static str,
-    pub insider: &'static str,
-    pub names: ThreatNames,
-    pub outcomes: OutcomeNames,
-    /// What protects messages.
-    pub protections: ProtectionNames,
-    /// What each adds to the one before it.
-    pub adds: ProtectionNames,
-    /// Their buttons.
-    pub protect: ProtectionNames,
-    /// Its button, too.
-    pub limit: &'static str,
-    pub play: &'static str,
-    pub play_here: &'static str,
-    /// What an attack needs, and does not find.
-    pub needs_leader: &'static str,
-    pub needs_servers: Text<1>,
-    pub needs_strangers: &'static str,
-    pub needs_odd: &'static str,
-    pub show_all: &'static str,
-    pub show_few: &'static str,
-    pub lesson: &'static str,
-    pub legend: &'static str,
-    /// What comes of an attack that is played.
-    pub is_stuck: &'static str,
-    pub was_read: &'static str,
-    pub fails: &'static str,
-    /// Why an attack ends as it does.
-    pub forged: &'static str,
-    pub repeated: &'static str,
-    pub too_old: &'static str,
-    pub too_many: &'static str,
-    pub not_signed: &'static str,
-    pub nobody_signs: &'static str,
-    pub hidden: &'static str,
-    pub readable: &'static str,
-    pub renewed: &'static str,
-    pub unhidden: &'static str,
-    pub nothing_protects: &'static str,
-    pub genuine: &'static str,
-    pub never_arrived: &'static str,
-    pub no_key_helps: &'static str,
-    pub insider_may: &'static str,
-    pub insider_signs: &'static str,
-    pub no_proof: &'static str,
-    pub tolerated: &'static str,
-    /// How many runs were attacked, and not.
-    pub alarmed: Text<1>,
-    /// What stands above how good an alarm is.
-    pub alarm: &'static str,
-    pub recall: &'static str,
-    pub precision: &'static str,
-    pub delay: &'static str,
-    pub alarms: AlarmNames,
-    /// A server.
-    pub convicted: Text<1>,
-    /// What it signed: a term, and a server, or an index and a command.
-    pub i_vote: Text<2>,
-    pub entry_is: Text<3>,
-    pub no_command: Text<2>,
-    pub evidence: &'static str,
-    pub save_evidence: &'static str,
+/// Returns the name of an attack.
+pub fn threat_name(threat: Threat) -> &'static str {
+    match threat {
+        Threat::Reads => t!("security-names-reads"),
+        Threat::Cuts => t!("security-names-cuts"),
+        Threat::LaterTerm => t!("security-names-later-term"),
+        Threat::Votes => t!("security-names-votes"),
+        Threat::Entries => t!("security-names-entries"),
+        Threat::Commit => t!("security-names-commit"),
+        Threat::Heartbeat => t!("security-names-heartbeat"),
+        Threat::Held => t!("security-names-held"),
+        Threat::Redirected => t!("security-names-redirected"),
+        Threat::Reflected => t!("security-names-reflected"),
+        Threat::Flood => t!("security-names-flood"),
+        Threat::Phantoms => t!("security-names-phantoms"),
+        Threat::Removed => t!("security-names-removed"),
+        Threat::VotesTwice => t!("security-names-votes-twice"),
+        Threat::FalseAcknowledgement => t!("security-names-false-acknowledgement"),
+        Threat::TwoStories => t!("security-names-two-stories"),
+        Threat::IgnoresLogs => t!("security-names-ignores-logs"),
+        Threat::InflatesTerms => t!("security-names-inflates-terms"),
+        Threat::Floods => t!("security-names-floods"),
+        Threat::FloodsLimited => t!("security-names-floods-limited"),
+        Threat::Silent => t!("security-names-silent"),
+        Threat::OldDisk => t!("security-names-old-disk"),
+    }
 }
 
-texts_of! { ThreatNames(&'static str) for Threat {
-    reads: Threat::Reads,
-    cuts: Threat::Cuts,
-    later_term: Threat::LaterTerm,
-    votes: Threat::Votes,
-    entries: Threat::Entries,
-    commit: Threat::Commit,
-    heartbeat: Threat::Heartbeat,
-    held: Threat::Held,
-    redirected: Threat::Redirected,
-    reflected: Threat::Reflected,
-    flood: Threat::Flood,
-    phantoms: Threat::Phantoms,
-    removed: Threat::Removed,
-    votes_twice: Threat::VotesTwice,
-    false_acknowledgement: Threat::FalseAcknowledgement,
-    two_stories: Threat::TwoStories,
-    ignores_logs: Threat::IgnoresLogs,
-    inflates_terms: Threat::InflatesTerms,
-    floods: Threat::Floods,
-    floods_limited: Threat::FloodsLimited,
-    silent: Threat::Silent,
-    old_disk: Threat::OldDisk,
-} }
+/// Returns the name of an attack's outcome.
+pub fn outcome_name(outcome: Outcome) -> &'static str {
+    match outcome {
+        Outcome::Broken => t!("security-outcomes-broken"),
+        Outcome::Caught => t!("security-outcomes-caught"),
+        Outcome::NoLeader => t!("security-outcomes-no-leader"),
+        Outcome::Read => t!("security-outcomes-read"),
+        Outcome::Stopped => t!("security-outcomes-stopped"),
+        Outcome::Harmless => t!("security-outcomes-harmless"),
+    }
+}
 
-texts_of! { OutcomeNames(&'static str) for Outcome {
-    broken: Outcome::Broken,
-    caught: Outcome::Caught,
-    no_leader: Outcome::NoLeader,
-    read: Outcome::Read,
-    stopped: Outcome::Stopped,
-    harmless: Outcome::Harmless,
-} }
+/// Returns the name of a protection level.
+pub fn protection_name(protection: Protection) -> &'static str {
+    match protection {
+        Protection::Nothing => t!("security-protections-nothing"),
+        Protection::Keys => t!("security-protections-keys"),
+        Protection::Numbers => t!("security-protections-numbers"),
+        Protection::Encryption => t!("security-protections-encryption"),
+        Protection::Signatures => t!("security-protections-signatures"),
+    }
+}
 
-texts_of! { ProtectionNames(&'static str) for Protection {
-    nothing: Protection::Nothing,
-    keys: Protection::Keys,
-    numbers: Protection::Numbers,
-    encryption: Protection::Encryption,
-    signatures: Protection::Signatures,
-} }
+/// Returns what a protection level adds to the previous one.
+pub fn protection_description(protection: Protection) -> &'static str {
+    match protection {
+        Protection::Nothing => t!("security-adds-nothing"),
+        Protection::Keys => t!("security-adds-keys"),
+        Protection::Numbers => t!("security-adds-numbers"),
+        Protection::Encryption => t!("security-adds-encryption"),
+        Protection::Signatures => t!("security-adds-signatures"),
+    }
+}
 
-texts_of! { AlarmNames(&'static str) for Alarm {
-    forged: Alarm::Forged,
-    repeated: Alarm::Repeated,
-    too_old: Alarm::TooOld,
-    no_leader: Alarm::NoLeader,
-    contradiction: Alarm::Contradiction,
-} }
+/// Returns the label of the button that enables a protection level.
+pub fn protection_button(protection: Protection) -> &'static str {
+    match protection {
+        Protection::Nothing => t!("security-protect-nothing"),
+        Protection::Keys => t!("security-protect-keys"),
+        Protection::Numbers => t!("security-protect-numbers"),
+        Protection::Encryption => t!("security-protect-encryption"),
+        Protection::Signatures => t!("security-protect-signatures"),
+    }
+}
 
-/// Returns the messages in the current language.
-pub fn threats() -> &'static Threats {
-    match language() {
-        Language::English => &en::THREATS,
-        Language::German => &de::THREATS,
+/// Returns the name of an alarm.
+pub fn alarm_name(alarm: Alarm) -> &'static str {
+    match alarm {
+        Alarm::Forged => t!("security-alarms-forged"),
+        Alarm::Repeated => t!("security-alarms-repeated"),
+        Alarm::TooOld => t!("security-alarms-too-old"),
+        Alarm::NoLeader => t!("security-alarms-no-leader"),
+        Alarm::Contradiction => t!("security-alarms-contradiction"),
     }
 }
