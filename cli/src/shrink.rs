@@ -9,7 +9,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use raftworks_sim::check::liveness;
 use raftworks_sim::fuzz::shrink::{Found, Shrinker, Target};
 use raftworks_sim::{PROPERTIES, Property, Scenario};
-use raftworks_view::words::time;
+use raftworks_view::i18n::time;
 
 use crate::check::counted;
 use crate::exit::{FAILURE, SUCCESS, print_data, status};

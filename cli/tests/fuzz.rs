@@ -3,6 +3,7 @@
 use std::fs;
 
 use crate::common::{file, json, json_lines, place, raftworks, scenario, stderr, stdout};
+use raftworks_view::i18n;
 use serde_json::Value;
 
 /// Arguments that let servers vote twice per term, so that some seeds fail.
@@ -75,7 +76,7 @@ fn what_goes_wrong_is_reported_with_its_seed() {
         "seed {}, event {} at {}: One Vote per Term: ",
         first["seed"],
         first["event"],
-        raftworks_view::words::time(first["time_us"].as_u64().expect("a time"))
+        i18n::time(first["time_us"].as_u64().expect("a time"))
     );
     assert!(text.contains(&line), "{line} is not in\n{text}");
     let seeds: Vec<u64> = failures.iter().filter_map(|f| f["seed"].as_u64()).collect();

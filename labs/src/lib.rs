@@ -17,12 +17,10 @@
     deny(clippy::unwrap_used, clippy::expect_used, clippy::panic)
 )]
 
-#[macro_use]
-mod text;
-
 pub mod crdt;
 pub mod experiment;
 pub mod failover;
+pub mod i18n;
 mod parameters;
 pub mod performance;
 pub mod quorum;
@@ -33,7 +31,7 @@ use raftworks_sim::World;
 use raftworks_view::command::{Command, Kind, Offer};
 use raftworks_view::link::{self, LinkError, Pairs};
 use raftworks_view::page::{Change, Room};
-use raftworks_view::words::{self, Named};
+use raftworks_view::words::Named;
 
 pub use parameters::LabParameters;
 
@@ -59,38 +57,38 @@ struct LabEntry {
 const LABS: [LabEntry; 6] = [
     LabEntry {
         room: PerformanceParameters::ROOM,
-        command: || words::commands().lab_speed,
+        command: || raftworks_view::command_name!("command-lab-speed"),
         question: Some(PerformanceLab::question),
         restore: restore::<PerformanceParameters>,
     },
     LabEntry {
         room: ElectionParameters::ROOM,
-        command: || words::commands().lab_elections,
+        command: || raftworks_view::command_name!("command-lab-elections"),
         question: Some(ElectionLab::question),
         restore: restore::<ElectionParameters>,
     },
     LabEntry {
         room: TimeoutParameters::ROOM,
-        command: || words::commands().lab_timeouts,
+        command: || raftworks_view::command_name!("command-lab-timeouts"),
         question: Some(TimeoutLab::question),
         restore: restore::<TimeoutParameters>,
     },
     LabEntry {
         room: Figure16Parameters::ROOM,
-        command: || words::commands().lab_figure,
+        command: || raftworks_view::command_name!("command-lab-figure"),
         question: None,
         restore: restore::<Figure16Parameters>,
     },
     LabEntry {
         room: crdt::ROOM,
-        command: || words::commands().lab_worlds,
-        question: Some(|| crdt::words::worlds().question),
+        command: || raftworks_view::command_name!("command-lab-worlds"),
+        question: Some(|| t!("crdt-question")),
         restore: |_, _| Ok(None),
     },
     LabEntry {
         room: Tested::ROOM,
-        command: || words::commands().lab_threats,
-        question: Some(|| security::words::threats().question),
+        command: || raftworks_view::command_name!("command-lab-threats"),
+        question: Some(|| t!("security-question")),
         restore: restore::<Tested>,
     },
 ];

@@ -20,6 +20,7 @@ pub mod escape;
 pub mod events;
 pub mod fixed;
 pub mod gate;
+pub mod i18n;
 pub mod inspector;
 pub mod job;
 pub mod journey;
@@ -55,7 +56,7 @@ use std::sync::Arc;
 
 use raftworks_sim::{MessageId, Run, ServerId, Term, World};
 
-use words::Sentence;
+use crate::words::Sentence;
 
 /// Where the player is.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -129,7 +130,7 @@ pub struct CaptionView {
 
 /// A text of the scenario, in the language of the page where it has it.
 pub fn told(world: &World, text: &str) -> Arc<str> {
-    let language = words::language().code();
+    let language = i18n::language().code();
     Arc::from(world.scenario().in_language(language, text))
 }
 

@@ -13,6 +13,7 @@ use form_urlencoded::{Serializer, parse};
 use raftworks_sim::scenario::{ParseError, parse_run_action};
 use raftworks_sim::{Run, RunAction, Scenario};
 
+use crate::i18n;
 use crate::page::Room;
 use crate::{scenarios, words};
 
@@ -275,8 +276,8 @@ pub fn room(fragment: &str, labs: &[Room]) -> Option<Room> {
 }
 
 /// The language that the query of an address asks for.
-pub fn language(query: &str) -> Option<words::Language> {
-    words::Language::of(value(&pairs(query).ok()?, LANGUAGE)?)
+pub fn language(query: &str) -> Option<i18n::Language> {
+    i18n::Language::from_tag(value(&pairs(query).ok()?, LANGUAGE)?)
 }
 
 /// Whether whoever opens this address sees the run play at once.

@@ -12,7 +12,7 @@ use crate::embedding::{
     CONTROLS, Clip, Controls, Embedding, VIEWS, View, find, seek_caption_with_pauses,
     without_pauses,
 };
-use crate::{pace, words};
+use crate::{i18n, pace};
 
 /// The settings in the URL of an embed.
 #[derive(Clone, PartialEq, Debug)]
@@ -91,7 +91,7 @@ pub async fn decode_embed_with_pauses(
         _ => start.0,
     };
     if let Some(end) = end.filter(|end| end.0 <= initial_us) {
-        let found = value(&pairs, "end").map_or_else(|| words::time(end.0), str::to_owned);
+        let found = value(&pairs, "end").map_or_else(|| i18n::time(end.0), str::to_owned);
         return Err(bad("end", &found, Wanted::TimeAfter(initial_us)));
     }
     let speed = match value(&pairs, "speed") {

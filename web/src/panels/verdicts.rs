@@ -5,7 +5,7 @@ use yew::prelude::*;
 use crate::player::{Pace, Player};
 use crate::ui::{button, use_view};
 use raftworks_view::verdicts::{Exercised, Linear, Recovery, RecoveryEnd, exercised, linear};
-use raftworks_view::words;
+use raftworks_view::{t, words};
 
 /// Properties of [`Verdicts`].
 #[derive(Properties, PartialEq)]
@@ -28,11 +28,11 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     let (history, groups) = &*view;
     html! {
         <div class="settings verdicts" data-part="verdicts">
-            <section><h3>{ words::verdicts().linearizability }</h3>{ clients(&props.player, history) }</section>
+            <section><h3>{ t!("verdict-linearizability") }</h3>{ clients(&props.player, history) }</section>
             <section>
-                <h3>{ words::verdicts().recovery }</h3>
-                <p class="quiet">{ words::verdicts().recovery_hint }</p>
-                <div class="actions">{ button(words::verdicts().settle, "settle", "", settle) }</div>
+                <h3>{ t!("verdict-recovery") }</h3>
+                <p class="quiet">{ t!("verdict-recovery-hint") }</p>
+                <div class="actions">{ button(t!("verdict-settle"), "settle", "", settle) }</div>
                 <div role="status" data-part="recovery">
                     if let Some(recovery) = &*recovery {
                         { recovered(recovery) }
@@ -40,8 +40,8 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
                 </div>
             </section>
             <section>
-                <h3>{ words::verdicts().coverage }</h3>
-                <p class="quiet">{ words::verdicts().coverage_hint }</p>
+                <h3>{ t!("verdict-coverage") }</h3>
+                <p class="quiet">{ t!("verdict-coverage-hint") }</p>
                 { for groups.iter().map(coverage) }
             </section>
         </div>
@@ -103,7 +103,7 @@ fn coverage(group: &Exercised) -> Html {
                 <li key={name.clone()} class="seen">{ name }{ " " }<b>{ *count }</b></li>
             }) }</ul>
             if missing > 0 {
-                <p class="quiet" lang="en">{ words::verdicts().never.with([&group.missing.join(", ")]) }</p>
+                <p class="quiet" lang="en">{ t!("verdict-never", missing = group.missing.join(", ")) }</p>
             }
         </details>
     }

@@ -2,6 +2,7 @@
 
 use crate::experiment::metric::Metric;
 use crate::experiment::words;
+use raftworks_view::i18n;
 
 /// The ratio of the largest to the smallest value above which a scale is logarithmic.
 const LOG_THRESHOLD: f64 = 30.0;
@@ -34,11 +35,11 @@ impl AxisUnit {
             _ if value == 0.0 => "0".to_owned(),
             _ if value.is_infinite() => "\u{221e}".to_owned(),
             AxisUnit::Milliseconds if value < 1_000.0 => {
-                words::span((value * 1_000.0).round() as u64)
+                i18n::span((value * 1_000.0).round() as u64)
             }
-            AxisUnit::Milliseconds => words::decimal(value / 1_000.0, 2) + " s",
-            AxisUnit::Count if value < 100.0 => words::decimal(value, 1),
-            AxisUnit::Count => words::decimal(value, 0),
+            AxisUnit::Milliseconds => i18n::decimal(value / 1_000.0, 2) + " s",
+            AxisUnit::Count if value < 100.0 => i18n::decimal(value, 1),
+            AxisUnit::Count => i18n::decimal(value, 0),
         }
     }
 }
