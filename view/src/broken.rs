@@ -1,8 +1,9 @@
-//! What went wrong in a run, and how it came to that: the few steps that led there, with
-//! the one in which the missing rule would have decided otherwise, and whom to mark.
+//! Explains a failed run as a short counterexample: the few events that led to the failure, and the
+//! servers and messages to highlight. One step is marked as decisive, because a disabled rule would
+//! have changed its outcome.
 //!
-//! Many properties fail before any harm is done: two votes of one server, before there are
-//! two leaders. The story is that of the harm.
+//! The first violated property is often only a precursor. For example, a server votes twice before
+//! a term has two leaders. The counterexample explains the harmful violation, not the precursor.
 
 mod decisive;
 mod failure;
@@ -19,48 +20,51 @@ use crate::t;
 use crate::{told, words};
 use steps::{About, Moment};
 
-/// What went wrong, and how.
+/// An explanation of a failed run, ready for display.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Broken {
-    /// What is wrong.
+    /// One-sentence description of the failure.
     pub headline: String,
-    /// What comes of it, and which rule prevents it.
+    /// The consequence of the failure, followed by the rule that prevents it or the meaning of the
+    /// violated property.
     pub more: String,
-    /// The property that is violated.
+    /// Text that names the violated property, or reports that the cluster makes no progress.
     pub property: String,
-    /// What led there, the harm last.
+    /// The events that led to the failure, in order. The failure itself is last.
     pub steps: Vec<StepView>,
-    /// Servers that are marked, and what stands beside them.
+    /// Servers to highlight, each with its label.
     pub wrong: Vec<(ServerId, String)>,
-    /// Messages that matter: from, to, what stands on them, and whether they were wrong.
+    /// Messages to draw, as `(from, to, label, is_faulty)`.
     pub arrows: Vec<(ServerId, ServerId, String, bool)>,
 }
 
 impl Broken {
-    /// The event that did the harm: there time stops.
+    /// Returns the number of the failing event, at which playback stops.
     pub fn failed_at(&self) -> u64 {
         self.steps.last().map_or(0, |step| step.event)
     }
 }
 
-/// One step that led to the harm.
+/// One event in a [`Counterexample`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StepView {
-    /// The number of the event.
+    /// The event number.
     pub event: u64,
-    /// When it happened, in virtual microseconds.
+    /// Virtual time of the event, in microseconds.
     pub time_us: u64,
-    /// What happened.
+    /// Description of the event.
     pub sentence: String,
-    /// Only for the guilty step: that the rule would have said no, and where it stands.
+    /// Explanation of which rule forbids this step. Set only on the decisive step.
     pub says_no: Option<String>,
 }
 
-/// The event that does harm, if one does: there time stops. It may lie ahead of what was
-/// simulated: where only steps towards it have failed so far, the run is followed on, as it
-/// is. While a rule is missing, a step of which nothing comes is no reason to stop.
+/// Returns the number of the event at which the run fails and playback should stop, if any.
 ///
-/// This can take milliseconds: ask when something new has failed, and not in every frame.
+/// If only precursors have been violated so far, this simulates ahead on a fork, so the event may
+/// lie beyond the part of the run simulated so far. With a rule disabled, a precursor that leads to
+/// no harm does not count as a failure.
+///
+/// This can take milliseconds. Call it after a new violation, not on every frame.
 pub fn failure(run: &Run) -> Option<u64> {
     match failure::found(run) {
         Some(violation) => Some(violation.event),
@@ -68,7 +72,25 @@ pub fn failure(run: &Run) -> Option<u64> {
     }
 }
 
-/// What went wrong in a run, if anything did harm.
+/// Builds the counterexample for `run`, or returns `None` if the run has not failed.
+///
+/// ```
+/// use std::sync::Arc;
+///
+/// use raftworks_sim::{Rule, Run, Scenario};
+/// use raftworks_view::broken::broken;
+/// use raftworks_view::rules::example;
+///
+/// // In this scenario, a server may vote twice in one term.
+/// let rule = Rule::find("one-vote").unwrap();
+/// let scenario = Scenario::parse(example(rule)).unwrap();
+/// let (seed, until) = (scenario.seed, scenario.until);
+/// let mut run = Run::new(Arc::new(scenario), seed).with_outline();
+/// run.seek_time(until);
+///
+/// let counterexample = broken(&run).unwrap();
+/// assert!(counterexample.steps.len() >= 2);
+/// ```
 pub fn broken(run: &Run) -> Option<Broken> {
     match failure::found(run) {
         Some(found) => {
@@ -134,7 +156,7 @@ fn violated(run: &Run, found: &Violation) -> Broken {
     }
 }
 
-/// The story of a run in which nothing fails and nothing gets on.
+/// Builds the counterexample for a run that violates no property but makes no progress.
 fn stood_still(run: &Run) -> Option<Broken> {
     let (rule, guilty) = stuck::stuck(run)?;
     let moments = steps::moments(run, &About::default(), guilty, end(run)?);
@@ -155,13 +177,14 @@ fn stood_still(run: &Run) -> Option<Broken> {
     })
 }
 
-/// The last event of a scenario.
+/// Returns the number of the last event before the scenario's end time.
 fn end(run: &Run) -> Option<u64> {
     let events = run.outline()?.moment_at(run.scenario().until);
     events.checked_sub(1)
 }
 
-/// The steps; of the guilty one it is told what was wrong, and who says no to it.
+/// Converts events to steps. The decisive step is described by `fault` and `objection` instead of
+/// its usual caption.
 fn steps(moments: &[Moment], guilty: u64, fault: &str, says_no: &str) -> Vec<StepView> {
     let all = moments.iter().map(|moment| {
         let is_guilty = moment.event.number == guilty;
@@ -179,8 +202,8 @@ fn steps(moments: &[Moment], guilty: u64, fault: &str, says_no: &str) -> Vec<Ste
     all.collect()
 }
 
-/// Says of the last step what harm it does, where the event alone does not. The guilty step
-/// can be the harm itself.
+/// Describes the failure in the last step, for failures that the event's own caption does not
+/// reveal. If the last step is the decisive one, appends a separate step for the same event.
 fn tell_failure(steps: &mut Vec<StepView>, event: &Event, seen: &Detail) {
     let failure = match seen {
         Detail::TwoLeaders { second, term, .. } => {
@@ -203,7 +226,8 @@ fn tell_failure(steps: &mut Vec<StepView>, event: &Event, seen: &Detail) {
     }
 }
 
-/// The server that lacked the rule where it mattered, what it did, and what stands beside it.
+/// Returns the server that broke `rule` in the decisive event, a description of what it did, and
+/// its label.
 fn fault(moments: &[Moment], guilty: u64, rule: Rule) -> (ServerId, String, String) {
     let moment = moments.iter().find(|moment| moment.event.number == guilty);
     let server = moment.and_then(Moment::server).unwrap_or(ServerId(1));
@@ -211,7 +235,7 @@ fn fault(moments: &[Moment], guilty: u64, rule: Rule) -> (ServerId, String, Stri
     (server, sentence, label.to_owned())
 }
 
-/// The servers that show the harm.
+/// Returns the servers on which the violation is visible, each with its label.
 fn marked(seen: &Detail) -> Vec<(ServerId, String)> {
     match *seen {
         Detail::TwoLeaders { first, second, .. } => [first, second]
@@ -227,7 +251,8 @@ fn marked(seen: &Detail) -> Vec<(ServerId, String)> {
     }
 }
 
-/// The messages that the steps are about.
+/// Returns arrows for the votes granted in `events` and for the message delivered in the decisive
+/// event.
 fn arrows(moments: &[Moment], guilty: u64) -> Vec<(ServerId, ServerId, String, bool)> {
     let mut votes: Vec<(ServerId, Term)> = Vec::new();
     let mut arrows: Vec<(ServerId, ServerId, String, bool)> = Vec::new();

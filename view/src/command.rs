@@ -1,8 +1,8 @@
-//! Everything that a reader can do, in one table: buttons, the menus on things, keys, the
-//! search behind `/` and the JavaScript API run the same [`Command`].
+//! User commands of the playground.
 //!
-//! A command says what it does as a value; whoever has a player does it. What cannot be
-//! done now says why.
+//! Buttons, context menus, keyboard shortcuts, the command palette (`/`) and the JavaScript API all
+//! produce the same [`UiCommand`] values. A command is plain data; the front end that owns the
+//! player executes it.
 
 mod search;
 
@@ -16,107 +16,109 @@ use crate::page::{Change, Dialog, Panel, Projection, Room};
 use crate::picture::film::Subject;
 use crate::words::{self, Named};
 
-/// Something that a reader can do.
+/// An operation that the user can trigger.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Command {
-    /// Do this to the cluster, now, unless that would stop it: then the reader is asked.
+    /// Applies the actions to the cluster now, asking for confirmation if they would make it
+    /// unavailable.
     Act(Vec<Action>),
-    /// Do it in any case.
+    /// Applies the actions without asking for confirmation.
     Insist(Vec<Action>),
-    /// Move in time.
+    /// Controls playback.
     Time(Move),
-    /// Change what the page shows.
+    /// Changes the state of the user interface.
     Page(Change),
-    /// Open one of the page's own scenarios.
+    /// Opens the built-in scenario with this key.
     Scenario(&'static str),
-    /// Take a rule of Raft away, and see what comes of it.
+    /// Disables a Raft rule to show what goes wrong without it.
     TakeAway(Rule),
-    /// The same run again, or another one of the same scenario.
+    /// Restarts the scenario from the beginning.
     Restart {
-        /// Whether chance falls otherwise.
+        /// Whether to use a new seed instead of repeating the same run.
         fresh: bool,
     },
-    /// Play another branch.
+    /// Switches to the branch with this ID.
     Branch(u32),
-    /// Light, dark, or as the system has it.
+    /// Cycles through the light, dark and system themes.
     Theme,
-    /// The next language.
+    /// Switches to the next language.
     Language,
-    /// Open the book.
+    /// Opens the book.
     Docs,
-    /// Save the picture as a file.
+    /// Saves a view as an image file.
     Save(Subject, File),
-    /// Write something, by a form.
+    /// Opens the form for submitting a client write.
     Write,
 }
 
-/// A file that the picture can be saved as.
+/// File format of a saved image.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum File {
-    /// Lines and letters.
+    /// SVG vector image.
     Svg,
-    /// Pixels.
+    /// PNG raster image.
     Png,
 }
 
-/// A move in time.
+/// A command that moves the playhead, changes the playback speed, or undoes or redoes an action.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Move {
-    /// Play, or pause.
+    /// Toggles between playing and paused.
     Toggle,
-    /// Forward one event, or one sentence.
+    /// Steps forward by one event or caption.
     Forward,
-    /// Back one.
+    /// Steps back by one event or caption.
     Back,
-    /// To the next interesting event.
+    /// Jumps to the next notable event.
     Next,
-    /// To the one before.
+    /// Jumps to the previous notable event.
     Previous,
-    /// To the beginning.
+    /// Jumps to the start of the run.
     First,
-    /// To the latest moment.
+    /// Jumps to the latest simulated event.
     Latest,
-    /// Take the last action out of the run.
+    /// Removes the user's last action from the run.
     Undo,
-    /// Put it back.
+    /// Restores the last undone action.
     Redo,
-    /// Faster.
+    /// Increases the playback speed.
     Faster,
-    /// Slower.
+    /// Decreases the playback speed.
     Slower,
-    /// As fast as one can read.
+    /// Adapts the playback speed to the reading time of each caption.
     ReadingPace,
 }
 
-/// What a command is about, in the order in which they are found.
+/// Category of a command. The palette sorts its results in the order of the variants.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Kind {
-    /// It does something to the cluster.
+    /// Acts on the cluster.
     Do,
-    /// It moves in time, or shows something.
+    /// Controls playback or changes the view.
     Show,
-    /// It opens a chapter.
+    /// Opens a chapter of the course.
     Learn,
-    /// It takes a rule away.
+    /// Disables or re-enables a rule.
     BreakIt,
-    /// It opens a scenario.
+    /// Opens an example scenario.
     Scenario,
 }
 
-/// A command as it is offered.
+/// A [`UiCommand`] with the metadata needed to list it in a menu or in the command palette.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Offer {
-    /// What it is called.
+    /// Label in the current language.
     pub name: String,
-    /// What people would type to find it, too.
+    /// Additional search keywords.
     pub also: &'static str,
-    /// Both in English, where another language is chosen: the field speaks English.
+    /// English label and keywords, so that English terms match in every language. Empty if the
+    /// current language is English.
     pub english: String,
-    /// The key that does it.
+    /// Keyboard shortcut, or empty if there is none.
     pub key: &'static str,
-    /// What it is about.
+    /// Category, used to sort search results.
     pub kind: Kind,
-    /// What it does.
+    /// The command to execute.
     pub command: Command,
 }
 
@@ -132,14 +134,14 @@ impl Offer {
         }
     }
 
-    /// Something to do to the cluster.
+    /// Creates an item that applies `actions` to the cluster.
     fn act(named: &Named, key: &'static str, actions: impl IntoIterator<Item = Action>) -> Offer {
         let command = Command::Act(actions.into_iter().collect());
         Offer::new(named, key, Kind::Do, command)
     }
 }
 
-/// The commands that are always there, each with its key.
+/// Returns the commands that are available regardless of the selection.
 pub fn always() -> Vec<Offer> {
     let time = |named, key, to| Offer::new(named, key, Kind::Show, Command::Time(to));
     let page = |named, key, change| Offer::new(named, key, Kind::Show, Command::Page(change));
@@ -324,7 +326,7 @@ pub fn always() -> Vec<Offer> {
     ]
 }
 
-/// What an action is called on a button.
+/// Returns the button label for `action`.
 pub fn verb_of(action: &Action) -> String {
     let named = match action {
         Action::Crash(_) => command_name!("command-crash"),
@@ -342,7 +344,7 @@ pub fn verb_of(action: &Action) -> String {
     named.name.to_owned()
 }
 
-/// Those of the commands that are always there which have these names, in this order.
+/// Returns the global commands whose labels `choose` selects, in the selected order.
 pub fn offers(names: &[Named]) -> Vec<Offer> {
     let all = always();
     let found = names
@@ -351,7 +353,10 @@ pub fn offers(names: &[Named]) -> Vec<Offer> {
     found.cloned().collect()
 }
 
-/// What the reader writes with one click: the next number under the key that was used last.
+/// Returns the key and value for a one-click write.
+///
+/// The key is that of the user's last completed operation, or `x`. The value is one more than the
+/// highest number that any server stores under that key.
 pub fn next_write(world: &World) -> (String, String) {
     let reader = world.clients().first();
     let last = reader.and_then(|client| client.last_completed());
@@ -362,14 +367,16 @@ pub fn next_write(world: &World) -> (String, String) {
     (key, next.to_string())
 }
 
-/// What can be done to a thing as it is now, at most four, the likeliest first. All else is
-/// one step further ([`Change::Controls`]).
+/// Returns the context menu for `selection`: at most four commands, the most useful first.
+///
+/// The remaining controls are in the panel that [`UiChange::ShowControls`] opens.
 pub fn verbs(world: &World, selection: Selection) -> Vec<Offer> {
     match selection {
         Selection::Server(id) => world.host(id).map_or(Vec::new(), of_server),
         Selection::Link(a, b) => of_link(world, a, b),
         Selection::Message(id) => {
-            // It may have arrived since it was selected, or time went back.
+            // The message may have been delivered since it was selected, or the run may have been
+            // rewound.
             let Some(flight) = world.flight(id) else {
                 return Vec::new();
             };
@@ -469,7 +476,7 @@ fn of_server(host: &Host) -> Vec<Offer> {
     vec![crash, pause, cut_off, last]
 }
 
-/// A server alone; the others are as they were.
+/// Returns the actions that cut all links to and from a server and leave the other links unchanged.
 fn cut_off(id: ServerId) -> [Action; 2] {
     let (it, all) = (|| Selector::Server(id), || Selector::All);
     [(it(), all()), (all(), it())].map(|(from, to)| Action::Cut { from, to })

@@ -1,4 +1,5 @@
-//! Two runs on one clock: where they part, and what differs now.
+//! Side-by-side comparison of two runs: the event at which they diverge, and the server state that
+//! differs at their playheads.
 
 use raftworks_sim::{ClusterSettings, Host, Run, ServerId, Setting, Span};
 
@@ -6,22 +7,22 @@ use crate::t;
 use crate::tree::{Branch, SavedRun, Tree};
 use crate::words;
 
-/// A branch as the reader sees it.
+/// An entry in the list of branches.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct BranchView {
-    /// Tells it from all others.
+    /// Unique ID of the branch.
     pub id: u32,
-    /// What it is called.
+    /// Display name.
     pub name: String,
-    /// How deep it stands below the first.
+    /// Number of ancestors in the branch tree.
     pub depth: usize,
-    /// The name of the branch that it left, and when.
+    /// Name of the parent branch and time of the fork, in microseconds.
     pub left: Option<(String, u64)>,
-    /// Whether it is played.
+    /// Whether this is the current branch.
     pub current: bool,
 }
 
-/// All branches, the oldest first.
+/// Lists all branches, oldest first. `run` is the run of the current branch.
 pub fn branches(tree: &Tree<SavedRun>, run: &Run) -> Vec<BranchView> {
     let branches = tree.branches().iter();
     let view = branches.map(|branch| {
@@ -41,7 +42,7 @@ pub fn branches(tree: &Tree<SavedRun>, run: &Run) -> Vec<BranchView> {
     view.collect()
 }
 
-/// What a branch is called. The first one has a name in every language.
+/// Returns a branch's display name, or the localized word for "original" if it is unnamed.
 pub fn name_of<R>(branch: &Branch<R>) -> String {
     if branch.name.is_empty() {
         t!("branch-original").to_owned()
@@ -50,25 +51,25 @@ pub fn name_of<R>(branch: &Branch<R>) -> String {
     }
 }
 
-/// What differs now.
+/// A field of a server's state that differs between the two runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Difference {
-    /// Which server.
+    /// The server whose state differs.
     pub server: ServerId,
-    /// Which of its fields.
+    /// Name of the field.
     pub field: &'static str,
-    /// Here.
+    /// Value in the first run.
     pub here: String,
-    /// And there.
+    /// Value in the second run.
     pub there: String,
 }
 
-/// Two runs.
+/// The result of comparing two runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CompareView {
-    /// The first event that is not the same in both.
+    /// Index of the first event that differs, if any.
     pub first: Option<u64>,
-    /// What differs now, server by server.
+    /// State differences at the playheads, grouped by server.
     pub now: Vec<Difference>,
 }
 
@@ -119,7 +120,8 @@ fn fields(host: &Host) -> Vec<(&'static str, String)> {
     ]
 }
 
-/// The switches that are worth a run of their own, the other way than now.
+/// Returns setting changes worth comparing against `settings`: pre-vote, check-quorum, stickiness
+/// and batching toggled, and the election timeout doubled or halved.
 pub fn variants(settings: &ClusterSettings) -> Vec<Setting> {
     let options = &settings.options;
     let timeout = settings.election_timeout;

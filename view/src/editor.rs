@@ -1,26 +1,34 @@
-//! What the editor of scenarios shows: where a text is wrong, and what could
-//! stand at the cursor. Browsers count text in UTF-16 units; the language counts
-//! lines and characters.
+//! Error highlighting and autocompletion for the scenario editor.
+//!
+//! The parser reports positions as lines and characters, whereas browsers count UTF-16 code units.
+//! This module converts between the two.
 
 use raftworks_sim::Scenario;
 use raftworks_sim::scenario::{Completion, ParseError, complete};
 
-/// How many words are offered.
+/// Maximum number of completions.
 const MAX_OFFERED: usize = 24;
 
-/// What the editor shows for a text.
+/// The error highlighting for a scenario text.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct EditorView {
-    /// Everything that is wrong.
+    /// All parse errors.
     pub errors: Vec<ParseError>,
-    /// The text in pieces, and whether each is wrong. Together they are the text,
-    /// with a space where something is missing at the end of a line.
+    /// The text as `(segment, is_error)` pairs. Concatenated, they give the text plus a final
+    /// newline. An error at the end of a line is represented by an extra space.
     pub pieces: Vec<(String, bool)>,
-    /// The numbers of the lines, in pieces: those of wrong lines stand alone.
+    /// The line number gutter as `(segment, is_error)` pairs, with one number per line.
     pub numbers: Vec<(String, bool)>,
 }
 
-/// Looks at a text.
+/// Parses `text` and returns its error highlighting.
+///
+/// ```
+/// use raftworks_view::editor::editor;
+///
+/// let view = editor("servers 3\nat 1s crsh leader\n");
+/// assert_eq!(view.errors[0].line, 2);
+/// ```
 pub fn editor(text: &str) -> EditorView {
     let errors = Scenario::check(text);
     let mut pieces: Vec<(String, bool)> = vec![(String::new(), false)];
@@ -51,15 +59,15 @@ pub fn editor(text: &str) -> EditorView {
     }
 }
 
-/// Where a character of a line begins, counted from 1.
+/// Converts a 1-based character column to a byte offset in `line`.
 fn byte_of(line: &str, column: u32) -> usize {
     let mut characters = line.char_indices();
     let place = characters.nth(column.saturating_sub(1) as usize);
     place.map_or(line.len(), |(at, _)| at)
 }
 
-/// How many bytes belong to the wrong word that begins here: a string belongs
-/// together, and a word ends at a space.
+/// Returns the length in bytes of the token at the start of `rest`: a quoted string, or everything
+/// up to the next whitespace.
 fn wrong_part(rest: &str) -> usize {
     let end = match rest.strip_prefix('"') {
         Some(inside) => inside.find('"').map(|at| at + 2),
@@ -68,7 +76,7 @@ fn wrong_part(rest: &str) -> usize {
     end.unwrap_or(rest.len())
 }
 
-/// Where an error is, for a browser: from here to there.
+/// Returns the start and end of the token that `error` refers to, in UTF-16 code units.
 pub fn place_of(text: &str, error: &ParseError) -> (u32, u32) {
     let mut lines = text.split_inclusive('\n');
     let before: String = lines.by_ref().take(error.line as usize - 1).collect();
@@ -80,7 +88,7 @@ pub fn place_of(text: &str, error: &ParseError) -> (u32, u32) {
     (from, from + units(&line[start..end]))
 }
 
-/// The part of a text before a browser's cursor.
+/// Returns the text before `cursor`, which is an offset in UTF-16 code units.
 pub fn before(text: &str, cursor: u32) -> &str {
     let mut units = 0;
     let after = text.char_indices().find(|(_, c)| {
@@ -91,14 +99,14 @@ pub fn before(text: &str, cursor: u32) -> &str {
     &text[..after.map_or(text.len(), |(at, _)| at)]
 }
 
-/// What could stand at a browser's cursor.
+/// Returns the completions at `cursor`, which is an offset in UTF-16 code units.
 pub fn offered(text: &str, cursor: u32) -> Completion {
     let mut offered = complete(before(text, cursor));
     offered.words.truncate(MAX_OFFERED);
     offered
 }
 
-/// What to type so that a word that was begun is this one.
+/// Returns the text to insert to complete the current prefix to `word`, including a trailing space.
 pub fn rest_of(offered: &Completion, word: &str) -> String {
     let rest = word.strip_prefix(offered.begun.as_str());
     format!("{} ", rest.unwrap_or(word))
@@ -139,7 +147,7 @@ mod tests {
         assert_eq!(numbers, [("1\n", false), ("2\n", true), ("3\n4\n", false)]);
     }
 
-    /// Browsers count a smiling face as two.
+    /// An emoji counts as two UTF-16 code units.
     #[test]
     fn places_and_cursors_are_those_of_a_browser() {
         let text = "title \"\u{1f600}\"\nabout \"\u{1f600}\" x\n";

@@ -1,5 +1,7 @@
-//! The list of events: those that were found, or all of them. Only the rows in sight
-//! are made, and only their events are repeated.
+//! View model of the event list, which shows either all events or the matches of a search.
+//!
+//! The list is virtualized. Only the visible rows are built, and only their events are replayed to
+//! obtain captions.
 
 use std::collections::BTreeMap;
 
@@ -12,56 +14,56 @@ use super::rows::Rows;
 use crate::i18n::{self, Language};
 use crate::words;
 
-/// The most sentences that are kept.
+/// The caption cache is cleared when it grows beyond this size.
 const MOST_SENTENCES: usize = 400;
 
-/// The sentences of events that were looked at lately.
+/// Cache of the captions of recently displayed events, by event number.
 #[derive(Clone, Debug, Default)]
 pub struct Sentences {
     generation: (u64, Language),
     known: BTreeMap<u64, String>,
 }
 
-/// One event.
+/// One row of the event list.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct EventRow {
-    /// Its place in the list.
+    /// The row's index in the list.
     pub row: u64,
-    /// Its number.
+    /// The event number.
     pub number: u64,
-    /// Its time.
+    /// The formatted virtual time.
     pub time: String,
-    /// Its class.
+    /// The name of the event's class, such as `commit`.
     pub class: &'static str,
-    /// Where it happened.
+    /// The name of the server or client on which the event happened.
     pub lane: String,
-    /// What happened.
+    /// The event's caption.
     pub text: String,
-    /// Whether it comes after the playhead.
+    /// Whether the event comes after the playhead.
     pub later: bool,
-    /// Whether the playhead stands right after it.
+    /// Whether this is the last event before the playhead.
     pub now: bool,
-    /// Whom it concerns, and which entries.
+    /// The servers and log entries to highlight on hover.
     pub of: Pointed,
-    /// What is selected when one goes there.
+    /// The selection to make when the user jumps to this event.
     pub selection: Selection,
 }
 
-/// The part of the list that is in sight.
+/// The visible part of the event list.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct EventsView {
-    /// How many events are listed.
+    /// Total number of rows in the list.
     pub total: u64,
-    /// The first row in sight.
+    /// Index of the first visible row.
     pub first: u64,
-    /// The row of the latest event before the playhead.
+    /// Index of the last row before the playhead.
     pub current: Option<u64>,
-    /// The rows in sight.
+    /// The visible rows.
     pub rows: Vec<EventRow>,
 }
 
 impl Sentences {
-    /// Finds the sentences of these events, which are in order.
+    /// Replays the run to cache any missing captions. `numbers` must be in ascending order.
     fn learn(&mut self, run: &Run, generation: u64, numbers: &[u64]) {
         let generation = (generation, i18n::language());
         if self.generation != generation || self.known.len() > MOST_SENTENCES {
@@ -86,8 +88,10 @@ impl Sentences {
     }
 }
 
-/// The list from a row on; from none, around the playhead. `matches` are the events
-/// that are listed, or none for all of them.
+/// Returns up to `count` rows starting at row `first`, or around the playhead if `first` is `None`.
+///
+/// `matches` holds the event numbers to list, or `None` to list every event. `generation` must
+/// change whenever the run's events change, to invalidate `captions`.
 pub fn events(
     run: &Run,
     matches: Option<&[u32]>,
@@ -162,7 +166,7 @@ mod tests {
             run.seek(moment);
             let view = events(&run, None, WINDOW, &mut sentences, 0);
             assert_eq!(view.total, run.frontier());
-            // At the end, the last row is there in full.
+            // At the end of the list, one row fewer may be shown so that the last is fully visible.
             assert!((11..=12).contains(&view.rows.len()));
             let now: Vec<&EventRow> = view.rows.iter().filter(|row| row.now).collect();
             assert_eq!(now.len(), usize::from(moment > 0));
@@ -204,7 +208,7 @@ mod tests {
                 .iter()
                 .all(|row| row.class == "commit" && row.text.contains("ommit"))
         );
-        // Another seed: the same numbers are other events.
+        // With another seed, the same numbers refer to different events.
         run = Run::new(std::sync::Arc::clone(run.scenario()), 99).with_outline();
         run.seek(3_000);
         let other = list(&run, &mut sentences, 1);
@@ -214,7 +218,7 @@ mod tests {
         }
     }
 
-    /// The work for a screenful does not grow with the run.
+    /// The cost of one screenful is independent of the length of the run.
     #[test]
     fn a_hundred_thousand_events_are_listed_a_screen_at_a_time() {
         let mut run = run_of("servers 5\nclient pause 0ms\n", 0);

@@ -1,9 +1,11 @@
-//! Numbers for drawings. The standard formatting of floating-point numbers is
-//! exact to the last digit and costs twenty kilobytes; a drawing needs tenths.
+//! Fixed-precision number formatting.
+//!
+//! The standard library's exact float formatting adds about 20 kB to the wasm module. Drawings need
+//! only one decimal place, so this module formats through integers instead.
 
 use std::fmt;
 
-/// A number with at most so many digits after the point.
+/// Displays a number rounded to at most the given number of decimal places, without trailing zeros.
 #[derive(Clone, Copy, Debug)]
 pub struct Fixed(pub f64, pub u32);
 
@@ -28,7 +30,7 @@ impl fmt::Display for Fixed {
     }
 }
 
-/// With tenths, which is finer than anybody sees.
+/// Wraps `value` for display with at most one decimal place, which is enough for pixel coordinates.
 pub fn tenths(value: f64) -> Fixed {
     Fixed(value, 1)
 }

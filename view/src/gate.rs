@@ -1,5 +1,8 @@
-//! Before something is done to the cluster: would anybody be able to lead, and to write,
-//! afterwards, and is what was written safe? It is tried on a copy.
+//! Preflight check that warns the user before an action makes the cluster unavailable or endangers
+//! committed entries.
+//!
+//! The check simulates two copies of the cluster for a short time, one with the action and one
+//! without. It warns only about problems that the action causes.
 
 use raftworks_sim::check::availability::{Outlook, Standing};
 use raftworks_sim::{Action, Host, Index, Run, ServerId, Term, World};
@@ -9,31 +12,32 @@ use crate::situation::situation;
 use crate::t;
 use crate::words::situations::remedy;
 
-/// How long the copy runs, in virtual microseconds: changes of members take a moment.
+/// How long to simulate each copy, in virtual microseconds. Membership changes need time to take
+/// effect.
 const TRIED_US: u64 = 1_000_000;
-/// The most events that this may take.
+/// Maximum number of events to simulate on each copy.
 const TRIED_EVENTS: u32 = 5_000;
 
-/// Why something should not be done now.
+/// A warning against performing some actions now.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Gate {
-    /// What would come of it.
+    /// The predicted outcome.
     pub headline: &'static str,
-    /// How the cluster would stand then.
+    /// Explanation of the state that the cluster would be in.
     pub more: String,
-    /// What makes it safe: a label for a button, and what that does.
+    /// A button label and an action that, if performed first, would keep the cluster available.
     pub first: Option<(String, Action)>,
-    /// What was to be done, and its label.
+    /// A button label and the original actions, for proceeding despite the warning.
     pub anyway: (String, Vec<Action>),
-    /// Whom it is done to, where that is one server.
+    /// The server that would be crashed or paused, if any.
     pub at: Option<ServerId>,
 }
 
-/// The cluster some time after these.
+/// Returns a copy of `world` that has run for a short time after `actions`.
 fn after(world: &World, actions: &[Action]) -> World {
     let mut tried = world.clone();
     let until = tried.now().0 + TRIED_US;
-    // The reader takes over, and no scenario crashes others meanwhile.
+    // Stop the scenario's script, so that it injects no faults of its own.
     let now = tried.now();
     tried.act(now, Action::TakeOver);
     for action in actions {
@@ -49,25 +53,26 @@ fn after(world: &World, actions: &[Action]) -> World {
     tried
 }
 
-/// Whether nobody can lead or write.
+/// Returns whether the cluster can neither commit nor elect a leader that could.
 fn is_stuck(world: &World) -> bool {
     Outlook::new(world).standing() == Standing::Stuck
 }
 
-/// The last entry that is known to be committed.
+/// Returns the index and term of the last entry known to be committed.
 fn committed(world: &World) -> Option<(Index, Term)> {
     let knows = world.hosts().iter().max_by_key(|host| host.committed())?;
     let index = knows.committed();
     Some((index, knows.node().log().term_at(index)?))
 }
 
-/// Whether somebody could lead who lacks this entry, or several can commit at the same time.
+/// Returns whether a server that lacks this entry could lead, or whether several leaders can commit
+/// at once.
 fn is_in_danger(world: &World, (index, term): (Index, Term)) -> bool {
     let outlook = Outlook::new(world);
     let commits = |host: &&Host| host.leads() && outlook.commits(host);
     let mut could_lead = world.hosts().iter().filter(|host| {
         let (log, commit_index) = (host.node().log(), host.node().commit_index());
-        // What a snapshot has taken in has no term any more.
+        // The term of a compacted entry is unknown, so rely on the commit index.
         let has_it = log
             .term_at(index)
             .map_or(commit_index >= index, |it| it == term);
@@ -76,9 +81,26 @@ fn is_in_danger(world: &World, (index, term): (Index, Term)) -> bool {
     could_lead.next().is_some() || world.hosts().iter().filter(commits).count() > 1
 }
 
-/// What speaks against doing this now. Nothing does as long as somebody can lead, and commit
-/// what is written, and nothing that is committed can be lost; and where it is so already, it
-/// does not get worse.
+/// Returns a warning if `actions` would make the cluster unavailable or put committed entries at
+/// risk.
+///
+/// Returns `None` for client requests, and for problems that would also exist without the actions.
+///
+/// ```
+/// use std::sync::Arc;
+///
+/// use raftworks_sim::scenario::parse_action;
+/// use raftworks_sim::{Run, Scenario, Time};
+/// use raftworks_view::gate::gate;
+///
+/// let scenario = Scenario::parse("servers 3\nat 1s crash 3\n").unwrap();
+/// let mut run = Run::new(Arc::new(scenario), 1).with_outline();
+/// run.seek_time(Time(2_000_000));
+///
+/// // A second crash would leave no majority.
+/// assert!(gate(&run, &[parse_action("crash 2").unwrap()]).is_some());
+/// assert!(gate(&run, &[parse_action("restart 3").unwrap()]).is_none());
+/// ```
 pub fn gate(run: &Run, actions: &[Action]) -> Option<Gate> {
     if actions.iter().all(Action::is_request) {
         return None;
@@ -146,7 +168,7 @@ mod tests {
         assert!(matches!(first, Action::Restart(_)), "{label}");
         assert!(label.ends_with(" first"), "{label}");
         assert!(gate.at.is_some());
-        // Where nobody can write already, there is nothing to lose.
+        // The cluster is already unavailable, so there is nothing to warn about.
         assert_eq!(
             asked("servers 3\nat 1s crash 2\nat 1s crash 3\n", "crash 1"),
             None
@@ -159,9 +181,9 @@ mod tests {
             let gate = asked(text, action);
             gate.is_some_and(|gate| gate.headline == t!("status-could-be-lost"))
         };
-        // The others go on: two lead.
+        // The other servers continue, so there are two leaders.
         assert!(lost("servers 5\n", "force members 1 on 1"));
-        // Server 3 was away, and lacks what the others have written.
+        // Server 3 was down and lacks the entries that the others committed.
         let lags = "servers 3\nclient pause 20ms\nat 500ms crash 3\nat 1500ms crash 1\n\
                     at 1500ms crash 2\nat 1600ms restart 3\n";
         assert!(lost(lags, "force members 3 on 3"));

@@ -1,4 +1,5 @@
-//! All fields of what is selected.
+//! View model of the inspector panel, which lists the fields of the selected server, message or
+//! client.
 
 mod message;
 
@@ -10,12 +11,12 @@ use super::{Selection, term_class};
 use crate::t;
 use crate::words;
 
-/// One field and its value.
+/// A named value in the inspector.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Field {
-    /// Its name, the paper's where it has one.
+    /// The field's name. Fields that appear in the Raft paper use the paper's name.
     pub name: Cow<'static, str>,
-    /// Its value.
+    /// The formatted value.
     pub value: String,
 }
 
@@ -26,69 +27,70 @@ fn field(name: &'static str, value: &(impl ToString + ?Sized)) -> Field {
     }
 }
 
-/// What is selected, in full.
+/// The contents of the inspector panel.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum InspectorView {
-    /// Nothing is.
+    /// Nothing is selected.
     Nothing,
-    /// What was selected is not there any more.
+    /// The selected message is no longer in flight.
     Gone {
-        /// What it was.
+        /// Description of the message.
         title: String,
     },
     /// A server.
     Server {
-        /// Which one.
+        /// The server's id.
         id: ServerId,
-        /// What it is, in a few words.
+        /// Heading with the server's id and status.
         title: String,
-        /// The class that colours it.
+        /// CSS class for the color of the server's term.
         term_class: String,
-        /// Its fields.
+        /// The server's Raft state.
         fields: Vec<Field>,
-        /// Its key-value state.
+        /// The key-value pairs in the server's state machine.
         state: Vec<(String, String)>,
     },
-    /// A message.
+    /// An in-flight message.
     Message {
-        /// What it is.
+        /// Heading with the message's kind and number.
         title: String,
-        /// Its fields.
+        /// The message's fields.
         fields: Vec<Field>,
     },
-    /// A link.
+    /// A link between two servers.
     Link {
-        /// One end.
+        /// The first endpoint.
         a: ServerId,
-        /// The other.
+        /// The second endpoint.
         b: ServerId,
     },
     /// A client.
     Client {
-        /// What it is called.
+        /// The client's name.
         title: String,
-        /// Its fields.
+        /// The client's state.
         fields: Vec<Field>,
     },
-    /// All of it.
+    /// The whole cluster.
     Cluster,
 }
 
-/// What is selected, in a few lines.
+/// A compact card with a title and a few fields.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct About {
-    /// What it is.
+    /// The card's heading.
     pub title: String,
-    /// The class that colours it.
+    /// CSS class for the term color, or empty if no term applies.
     pub term_class: String,
-    /// The fields that matter most.
+    /// The fields to show.
     pub fields: Vec<Field>,
 }
 
-/// How many fields stand below what is selected.
+/// Maximum number of fields in an [`InfoCard`] for a selection.
 const MOST_FIELDS: usize = 6;
 
-/// What is selected, in a few lines; nothing when it is everything or nothing.
+/// Returns a short summary of the selected server, message or client, or `None` for any other
+/// selection.
 pub fn about(world: &World, now_us: u64, selection: Selection) -> Option<About> {
     let (title, term_class, mut fields) = match inspector(world, now_us, selection) {
         InspectorView::Server {
@@ -117,11 +119,11 @@ pub fn about(world: &World, now_us: u64, selection: Selection) -> Option<About> 
     })
 }
 
-/// The fields of a server that say how far it is; the paper's names are the same in every
-/// language.
+/// The server fields included in a summary. The paper's names are not translated, so they can be
+/// matched in any language.
 const MATTERS: [&str; 4] = ["currentTerm", "votedFor", "commitIndex", "lastApplied"];
 
-/// Everything about what is selected.
+/// Returns the inspector's contents for `selection` at virtual time `now_us`.
 pub fn inspector(world: &World, now_us: u64, selection: Selection) -> InspectorView {
     match selection {
         Selection::Nothing => InspectorView::Nothing,
@@ -145,7 +147,7 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
     let core = host.node();
     let or_none =
         |id: Option<ServerId>| id.map_or(t!("inspector-nobody").to_owned(), |id| id.to_string());
-    // A crash leaves what is on the disk.
+    // Volatile state is lost in a crash.
     let in_memory = |index: Index| {
         if host.is_up() {
             index.to_string()
@@ -237,7 +239,8 @@ fn server(host: &Host, now_us: u64) -> InspectorView {
     }
 }
 
-/// A server that starts no elections has no timer.
+/// Returns the time until the next heartbeat or election timeout, or `None` if the server has no
+/// timer running.
 fn timer(host: &Host, now_us: u64) -> Option<Field> {
     let core = host.node();
     let now = host.clock().shows(Time(now_us));
@@ -247,7 +250,7 @@ fn timer(host: &Host, now_us: u64) -> Option<Field> {
     } else {
         t!("inspector-election-timeout")
     };
-    // Tenths of the span are enough: the ring shows the rest.
+    // Round down to 10 ms. The ring around the server shows finer progress.
     Some(field(name, &t!("inspector-in-ms", ms = left / 10_000 * 10)))
 }
 

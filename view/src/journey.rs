@@ -1,42 +1,45 @@
-//! An entry's journey: who has it on the disk, and since when.
+//! Replication status of a single log entry: which servers have persisted it, since when, and when
+//! it was committed.
 
 use raftworks_sim::{Index, Run, ServerId, Term, World};
 
 use crate::i18n;
 use crate::words;
 
-/// What a server has of an entry.
+/// The status of a log entry on one server.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Stand {
-    /// It has it on the disk, or in a snapshot there.
+    /// The entry is persisted, in the log or in a snapshot.
     Durable,
-    /// It has it in memory.
+    /// The entry is in the log but not yet persisted.
     Memory,
-    /// It has another entry there.
+    /// The log has a conflicting entry, from this term, at the same index.
     Other(Term),
-    /// It has none there.
+    /// The log has no entry at that index.
     Nothing,
 }
 
-/// A server on the way of an entry.
+/// One server's copy of a log entry.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StopView {
-    /// The server.
+    /// The server's id.
     pub id: ServerId,
-    /// What it has.
+    /// The status of the entry on this server.
     pub stand: Stand,
-    /// Since which event, when it has the entry on the disk, and its time.
+    /// Number and formatted time of the event that persisted the entry. `None` if the entry is not
+    /// durable or was there from the start.
     pub since: Option<(u64, String)>,
 }
 
-/// An entry's journey so far.
+/// The replication status of a log entry across the cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct JourneyView {
-    /// What the entry is.
+    /// Description of the entry.
     pub title: String,
-    /// All servers.
+    /// The entry's status on each server.
     pub stops: Vec<StopView>,
-    /// The event in which somebody first knew that it is committed.
+    /// Number and formatted time of the event in which a server first knew that the entry was
+    /// committed.
     pub committed: Option<(u64, String)>,
 }
 
@@ -55,7 +58,8 @@ fn stand(world: &World, id: ServerId, index: Index, term: Term) -> Stand {
     }
 }
 
-/// The journey of the entry that this server has at this index.
+/// Returns the replication status of the entry at `index` in the log of server `id`, or `None` if
+/// there is no such entry.
 pub fn journey(run: &Run, id: ServerId, index: u64) -> Option<JourneyView> {
     let world = run.world();
     let index = Index(index);
@@ -70,7 +74,8 @@ pub fn journey(run: &Run, id: ServerId, index: u64) -> Option<JourneyView> {
             log.term_at(index).is_none_or(|own| own == term)
         })
     };
-    // What is so now: each server that has it, and that it is committed.
+    // Find when each of these became true: one condition per server that has persisted the entry,
+    // plus one if it is committed.
     let durable = |id: &&ServerId| stand(world, **id, index, term) == Stand::Durable;
     let having: Vec<ServerId> = ids.iter().filter(durable).copied().collect();
     let asked = having.len() + usize::from(knows(world));

@@ -1,8 +1,8 @@
-//! What is shown of a run, as plain data made from one of its moments, and what is said
-//! of it, in every language ([`words`]).
+//! View models for Raftworks: plain data and SVG derived from the state of a simulated run, and the
+//! localized text that describes it.
 //!
-//! Nothing here touches a browser, so that all of it is tested natively, and the command
-//! line says the same as the page.
+//! This crate does not depend on a browser. It is tested natively, and the CLI and the playground
+//! share it, so they describe a run in the same way.
 
 #![cfg_attr(
     not(test),
@@ -58,37 +58,37 @@ use raftworks_sim::{MessageId, Run, ServerId, Term, World};
 
 use crate::words::Sentence;
 
-/// Where the player is.
+/// Playback position and state of the player.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Playhead {
-    /// The virtual time shown, in microseconds: at or after the last event.
+    /// Simulated time on display, in microseconds. It is at or after the time of the last event.
     pub time_us: u64,
-    /// Whether time passes.
+    /// Whether playback is running.
     pub playing: bool,
-    /// Virtual seconds per second.
+    /// Playback speed, in simulated seconds per wall-clock second.
     pub speed: f64,
 }
 
-/// What the reader has selected; all views share it.
+/// The element that the user has selected. All views share one selection.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Selection {
-    /// Nothing.
+    /// Nothing is selected.
     #[default]
     Nothing,
     /// A server.
     Server(ServerId),
-    /// A message on its way.
+    /// An in-flight message.
     Message(MessageId),
-    /// A link, the lower id first.
+    /// The link between two servers, with the lower ID first.
     Link(ServerId, ServerId),
     /// A client.
     Client(u32),
-    /// All of it.
+    /// The whole cluster.
     Cluster,
 }
 
 impl Selection {
-    /// The server or the client of a lane: the servers come first.
+    /// Returns the server or client that owns `lane`. The first `servers` lanes belong to servers.
     pub fn lane(lane: usize, servers: usize) -> Selection {
         match lane.checked_sub(servers) {
             None => Selection::Server(ServerId(lane as u64 + 1)),
@@ -97,10 +97,10 @@ impl Selection {
     }
 }
 
-/// How many colours there are for terms; the number is always printed, too.
+/// Number of term colours. Colours repeat, so views always print the term number as well.
 const TERM_COLOURS: u64 = 8;
 
-/// The class that colours by term.
+/// Returns the CSS class that gives an element the colour of `term`.
 pub fn term_class(term: Term) -> String {
     match term.0 {
         0 => "t0".to_owned(),
@@ -108,7 +108,8 @@ pub fn term_class(term: Term) -> String {
     }
 }
 
-/// At most this many characters.
+/// Truncates `text` to `max_chars` characters, the last of which is an ellipsis if anything was
+/// removed. `max_chars` must be at least 1.
 pub fn shorten(text: &str, most: usize) -> String {
     if text.chars().count() <= most {
         return text.to_owned();
@@ -117,24 +118,25 @@ pub fn shorten(text: &str, most: usize) -> String {
     short + "…"
 }
 
-/// What is said about the moment.
+/// The text that describes the current position in a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CaptionView {
-    /// The scenario's words.
+    /// The scenario's current caption, localized.
     pub text: Option<Arc<str>>,
-    /// The latest event.
+    /// Description of the latest event.
     pub event: Sentence,
-    /// Its number, when there is one.
+    /// Index of the latest event, or `None` before the first event.
     pub number: Option<u64>,
 }
 
-/// A text of the scenario, in the language of the page where it has it.
+/// Translates a text from the scenario into the current language, if the scenario provides a
+/// translation.
 pub fn told(world: &World, text: &str) -> Arc<str> {
     let language = i18n::language().code();
     Arc::from(world.scenario().in_language(language, text))
 }
 
-/// What is said about this moment.
+/// Returns the current caption and a description of the latest event.
 pub fn caption(world: &World) -> CaptionView {
     let last = world.last_event();
     CaptionView {
@@ -144,27 +146,27 @@ pub fn caption(world: &World) -> CaptionView {
     }
 }
 
-/// One property on the strip.
+/// A checked property and its status, for display.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PropertyView {
-    /// Its number.
+    /// The property's identifying number.
     pub number: &'static str,
-    /// Its name.
+    /// The property's name.
     pub name: &'static str,
-    /// What it means.
+    /// Localized explanation of the property.
     pub meaning: &'static str,
-    /// What people type to find it, besides its name.
+    /// Additional search keywords.
     pub also: &'static str,
-    /// Whether the paper names it: those are told by their names, the others, by
-    /// which they come true, by their numbers.
+    /// Whether this is one of the guarantees that the Raft paper names. These are shown by name;
+    /// the supporting invariants are shown by number.
     pub is_theorem: bool,
-    /// Whether its failing is only a warning.
+    /// Whether a violation is only a warning.
     pub warns: bool,
-    /// Its first violation: the event after which it failed, and what was seen.
+    /// The first violation, as the index of the event that caused it and a description.
     pub violated: Option<(u64, String)>,
 }
 
-/// All properties at this moment.
+/// Returns every property with its status in `world`.
 pub fn properties(world: &World) -> Vec<PropertyView> {
     let properties = raftworks_sim::PROPERTIES.into_iter();
     properties
@@ -185,18 +187,18 @@ pub fn properties(world: &World) -> Vec<PropertyView> {
         .collect()
 }
 
-/// What the header shows.
+/// Contents of the playground's header.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct HeaderView {
-    /// The scenario's title.
+    /// The scenario's title, localized.
     pub title: String,
-    /// The seed.
+    /// The run's seed.
     pub seed: u64,
-    /// The mark of a run that is not one of Raft.
+    /// Warning label for a run that deviates from Raft, for example because a rule is disabled.
     pub modified: Option<String>,
 }
 
-/// What the header shows.
+/// Returns the header contents for `run`.
 pub fn header(run: &Run) -> HeaderView {
     HeaderView {
         title: told(run.world(), &run.scenario().title).to_string(),
@@ -265,7 +267,7 @@ mod tests {
             raftworks_sim::PROPERTIES.len()
         );
         assert!(properties(run.world()).iter().all(|p| p.violated.is_none()));
-        // Two disks that no Raft could have written.
+        // No Raft execution can produce these two initial logs.
         let broken = run_of("servers 3\nlog 1: 1 2\nlog 2: 2 2\n", 0);
         let views = properties(broken.world());
         let bad = views

@@ -1,8 +1,19 @@
-//! Share links: scenario, seed, actions and moment in the address's fragment.
+//! Share links: a scenario, a seed, the user's actions and a playhead position, encoded in a URL
+//! fragment.
 //!
-//! A link is readable: `#v=2&scenario=leader-crash&seed=11&at=812&do=…`. It is
-//! bounded in size before anything is decoded, and what cannot be read is
-//! refused with its place and what was expected; nothing that runs is touched.
+//! Runs are deterministic, so this is enough to reproduce one. The format is human-readable:
+//! `#v=2&scenario=leader-crash&seed=11&at=812&do=…`.
+//!
+//! Links are untrusted input. Their size is checked before decoding, errors name the bad parameter
+//! and the expected value, and decoding never affects the current run.
+//!
+//! ```
+//! use raftworks_view::link::{decode, encode};
+//!
+//! let link = decode("#v=2&scenario=leader-crash&seed=11&at=812").unwrap();
+//! assert_eq!((link.seed, link.moment), (11, 812));
+//! assert_eq!(decode(&encode(&link)), Ok(link));
+//! ```
 
 mod embed;
 
@@ -19,57 +30,57 @@ use crate::{scenarios, words};
 
 pub use embed::{Embed, decode_embed, decode_embed_with_pauses};
 
-/// The version that is written.
+/// The format version that [`encode`] writes.
 pub const VERSION: &str = "2";
-/// What the language is called in an address: `?lang=de`.
+/// Name of the query parameter that selects the language, as in `?lang=de`.
 pub const LANGUAGE: &str = "lang";
-/// The longest fragment that is looked at, in bytes.
+/// Maximum length of a fragment, in bytes.
 pub const MAX_BYTES: usize = 256 * 1024;
-/// The most actions of a link.
+/// Maximum number of actions in a link.
 pub const MAX_ACTIONS: usize = 1_000;
-/// The latest moment that a link can point to.
+/// Maximum playhead position in a link, in events.
 const MAX_MOMENT: u64 = 2_000_000;
-/// How long a digest is.
+/// Length of a digest in hexadecimal digits.
 const DIGEST_LETTERS: usize = 16;
 const MAX_TIME_US: u64 = 36_000_000_000;
 
-/// Where a scenario comes from.
+/// The origin of a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Source {
-    /// One that the page brings along.
+    /// A built-in scenario, identified by its key.
     Shipped(&'static str),
-    /// One that the reader wrote or opened.
+    /// Source text that the user wrote or opened.
     Text(String),
 }
 
-/// What a link says.
+/// The contents of a share link.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Link {
-    /// The scenario.
+    /// The scenario to run.
     pub source: Source,
-    /// The seed.
+    /// The run's seed.
     pub seed: u64,
-    /// How many events lie before the playhead.
+    /// Number of events before the playhead.
     pub moment: u64,
-    /// The playhead's time, in microseconds.
+    /// Time of the playhead, in microseconds.
     pub time_us: u64,
-    /// What the reader did, also after that moment.
+    /// The user's actions, including those after the playhead.
     pub actions: Vec<RunAction>,
-    /// What it was made with.
+    /// Version and digest of the original run, used to detect a replay that diverges.
     pub made: Option<Made>,
 }
 
-/// What a link was made with, and what its author saw there.
+/// Identifies the run that a link's author saw.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Made {
-    /// The version of Raftworks.
+    /// The Raftworks version that created the link.
     pub engine: String,
-    /// The digest of all events before the moment.
+    /// Digest of all events before the playhead.
     pub digest: String,
 }
 
 impl Source {
-    /// Where this text comes from.
+    /// Returns the built-in scenario whose source equals `text`, or otherwise wraps the text.
     pub fn of(text: String) -> Source {
         let shipped = scenarios::LIST.iter().find(|file| file.text() == text);
         shipped.map_or(Source::Text(text), |file| Source::Shipped(file.key))
@@ -77,7 +88,8 @@ impl Source {
 }
 
 impl Link {
-    /// The link to the moment at which a run stands. Whoever plays on sees the same.
+    /// Creates a link to the current position of `run`. It includes later actions, so playback
+    /// continues identically.
     pub fn to(run: &Run, source: Source, time_us: u64) -> Link {
         Link {
             source,
@@ -92,8 +104,8 @@ impl Link {
         }
     }
 
-    /// Another version of Raftworks, in which the author of the link saw something else than
-    /// this run at the same moment.
+    /// Returns the Raftworks version that created the link if the recorded digest differs from that
+    /// of `run`, which must be at the linked position.
     pub fn differs(&self, run: &Run) -> Option<&str> {
         let digest = run.world().digest().to_string();
         let made = self.made.as_ref().filter(|made| made.digest != digest);
@@ -119,66 +131,66 @@ impl Link {
     }
 }
 
-/// Why a link was refused.
+/// An error from decoding a link.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LinkError {
-    /// Its end is missing.
+    /// The link is truncated: it names an engine version but lacks a complete digest.
     CutOff,
-    /// It is longer than [`MAX_BYTES`].
+    /// The link is longer than [`MAX_BYTES`].
     TooLong {
-        /// How long it is.
+        /// Actual length, in bytes.
         bytes: usize,
     },
-    /// It was made by another version of the page.
+    /// The link uses an unsupported format version.
     UnknownVersion {
-        /// The version that it names.
+        /// The version in the link.
         version: String,
     },
-    /// Something is missing that every link has.
+    /// A required parameter is missing.
     Missing {
-        /// What.
+        /// Name of the parameter.
         name: &'static str,
     },
-    /// A part cannot be read.
+    /// A parameter has an invalid value.
     BadPart {
-        /// Which one.
+        /// Name of the parameter.
         name: String,
-        /// What it says.
+        /// The invalid value, truncated for display.
         found: String,
-        /// What was expected.
+        /// Description of the valid values.
         expected: Wanted,
     },
-    /// The scenario's text cannot be read.
+    /// The scenario text does not parse.
     BadText(ParseError),
-    /// An action cannot be read.
+    /// An action does not parse.
     BadAction {
-        /// Which one, from 1.
+        /// One-based position of the action in the link.
         number: usize,
-        /// What is wrong with it.
+        /// The parse error.
         error: ParseError,
     },
-    /// There are more than a link may have.
+    /// The link has more than [`MAX_ACTIONS`] actions.
     TooManyActions,
 }
 
-/// What a part of a link should have said.
+/// The values that a link parameter accepts, for error messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Wanted {
-    /// The name of one of the page's own scenarios.
+    /// The key of a built-in scenario.
     Scenario,
-    /// A number from this one to that one.
+    /// A number in this inclusive range.
     NumberBetween(u64, u64),
-    /// A number such as this one.
+    /// A number formatted like this example.
     NumberLike(&'static str),
-    /// A time from this one to that one, in microseconds.
+    /// A time in this inclusive range, in microseconds.
     TimeBetween(u64, u64),
     /// A time later than this one, in microseconds.
     TimeAfter(u64),
     /// A time, or the first words of a caption.
     TimeOrCaption,
-    /// One of these.
+    /// One of the values in this comma-separated list.
     OneOf(&'static str),
-    /// Actions in the order of their events.
+    /// Actions in increasing order of event index.
     ActionsInOrder,
 }
 
@@ -190,11 +202,11 @@ impl fmt::Display for LinkError {
 
 impl std::error::Error for LinkError {}
 
-/// Writes a link, without the `#`.
+/// Encodes a link as a URL fragment, without the leading `#`.
 pub fn encode(link: &Link) -> String {
     let mut pairs = Serializer::new(String::new());
     pairs.append_pair("v", VERSION);
-    // The digest stands at the end, so that a link which was cut off lacks it.
+    // The engine version comes early and the digest last, so that `decode` can detect truncation.
     if let Some(made) = &link.made {
         pairs.append_pair("engine", &made.engine);
     }
@@ -214,7 +226,12 @@ pub fn encode(link: &Link) -> String {
     pairs.finish()
 }
 
-/// Reads a link, with or without the `#`.
+/// Decodes a URL fragment, with or without the leading `#`. Version 1 links are converted to the
+/// current event numbering.
+///
+/// # Errors
+///
+/// Returns a [`LinkError`] if the link is too long, truncated, malformed or of an unknown version.
 pub fn decode(fragment: &str) -> Result<Link, LinkError> {
     let pairs = pairs(fragment.trim_start_matches('#'))?;
     match value(&pairs, "v") {
@@ -269,32 +286,34 @@ pub fn decode(fragment: &str) -> Result<Link, LinkError> {
     })
 }
 
-/// The room in which a moment is shown, where the address names one.
+/// Returns the tab that the fragment's `room` parameter names, if any.
 pub fn room(fragment: &str, labs: &[Room]) -> Option<Room> {
     let pairs = pairs(fragment).ok()?;
     Room::find(value(&pairs, "room")?, labs)
 }
 
-/// The language that the query of an address asks for.
+/// Returns the language that a URL's query string requests, if any.
 pub fn language(query: &str) -> Option<i18n::Language> {
     i18n::Language::from_tag(value(&pairs(query).ok()?, LANGUAGE)?)
 }
 
-/// Whether whoever opens this address sees the run play at once.
+/// Returns whether the fragment requests that playback start immediately.
 pub fn plays(fragment: &str) -> bool {
     pairs(fragment).is_ok_and(|pairs| value(&pairs, "play").is_some())
 }
 
-/// What an address says of a page that is shown as a lecture.
+/// Fragment suffix that enables presentation mode.
 pub const LECTURE: &str = "&lecture=1";
 
-/// Whether an address says that, wherever in it.
+/// Returns whether the fragment enables presentation mode.
 pub fn is_lecture(fragment: &str) -> bool {
     pairs(fragment).is_ok_and(|pairs| value(&pairs, "lecture") == Some("1"))
 }
 
-/// The same run from its beginning on, playing. In *Learn*, the reader does themselves what the
-/// chapter asks for.
+/// Returns a fragment that plays the linked run from the start in `tab`.
+///
+/// In the *Learn* tab the recorded actions are dropped, because the chapter asks the user to
+/// perform them.
 pub fn from_start(room: Room, link: Link) -> String {
     let is_told = room == Room::Learn;
     let from_start = Link {
@@ -307,15 +326,16 @@ pub fn from_start(room: Room, link: Link) -> String {
     in_room(room, "play=1", &encode(&from_start))
 }
 
-/// Whether an address names a room and no run: it is shown around whatever is played.
+/// Returns whether the fragment names a tab but no run. Such a link switches tabs and keeps the
+/// current run.
 pub fn names_room_alone(fragment: &str, labs: &[Room]) -> bool {
     let names_run = |(name, _): &(String, String)| matches!(&**name, "v" | "scenario" | "text");
     let is_alone = |pairs: Pairs| !pairs.iter().any(names_run);
     room(fragment, labs).is_some() && pairs(fragment).is_ok_and(is_alone)
 }
 
-/// A link to a moment that also leads to the room in which the reader is, and asks what they
-/// ask there.
+/// Builds a fragment from a tab, a lab's query parameters and an encoded link. Empty parts are
+/// omitted.
 pub fn in_room(room: Room, lab_query: &str, moment: &str) -> String {
     let parts = [&["room=", room.key()].concat(), lab_query, moment];
     let parts: Vec<&str> = parts.into_iter().filter(|part| !part.is_empty()).collect();

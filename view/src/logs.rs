@@ -1,4 +1,5 @@
-//! The logs, aligned by index: a window of columns, one row per server.
+//! View model of the log table, which has one row per server and a scrollable window of columns,
+//! one per log index.
 
 use raftworks_sim::{Host, Index, Payload, Role, ServerId, World};
 
@@ -6,70 +7,71 @@ use super::term_class;
 use crate::t;
 use crate::words;
 
-/// One cell.
+/// One index of one server's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is drawn on its own")]
 pub struct CellView {
-    /// The entry's index.
+    /// The log index.
     pub index: u64,
-    /// The entry, if the server has one there.
+    /// The entry at this index, if the log has one.
     pub entry: Option<EntryView>,
-    /// Whether a snapshot covers it, and the log has it no more.
+    /// Whether the entry has been compacted into a snapshot.
     pub in_snapshot: bool,
-    /// The leader knows that the follower has everything up to here.
+    /// Whether this is the leader's `matchIndex` for the server.
     pub is_match: bool,
-    /// The leader sends this one next.
+    /// Whether this is the leader's `nextIndex` for the server.
     pub is_next: bool,
-    /// The server's commitIndex.
+    /// Whether this is the server's `commitIndex`.
     pub is_commit: bool,
-    /// The server's lastApplied.
+    /// Whether this is the server's `lastApplied`.
     pub is_applied: bool,
 }
 
-/// An entry as it is shown.
+/// A log entry as shown in the table.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct EntryView {
-    /// Its term.
+    /// The entry's term.
     pub term: u64,
-    /// The class that colours it.
+    /// CSS class for the color of that term.
     pub term_class: String,
-    /// Whether this server knows it to be committed.
+    /// Whether this server knows that the entry is committed.
     pub committed: bool,
-    /// Whether this server has applied it.
+    /// Whether this server has applied the entry.
     pub applied: bool,
-    /// Whether it is on this server's disk.
+    /// Whether this server has persisted the entry.
     pub durable: bool,
-    /// The class for what it carries, when that is no command.
+    /// CSS class for the payload: `noop`, `configuration`, `omitted`, or empty for a command.
     pub kind: &'static str,
-    /// What it is, in words.
+    /// Description of the entry, used as a tooltip.
     pub title: String,
 }
 
-/// One server's log.
+/// One server's row in the log table.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RowView {
-    /// The server.
+    /// The server's id.
     pub id: ServerId,
-    /// What it is.
+    /// Short label for the server's role. Empty for a follower.
     pub role: &'static str,
-    /// Whether it runs.
+    /// Whether the server is up.
     pub up: bool,
-    /// How far it is, and how far its leader believes it to be.
+    /// Tooltip with the server's commit, applied and last indexes, and the leader's `matchIndex`
+    /// and `nextIndex` for it.
     pub title: String,
-    /// The cells of the window; none for a row that is out of sight.
+    /// The cells in the column window. Empty if the row is not visible.
     pub cells: Vec<CellView>,
 }
 
-/// The logs.
+/// The visible part of the log table.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LogsView {
-    /// The rows.
+    /// One row per server.
     pub rows: Vec<RowView>,
-    /// The first index shown.
+    /// The log index of the first column.
     pub first: u64,
-    /// The longest log.
+    /// The highest log index on any server.
     pub longest: u64,
-    /// How many columns there are.
+    /// Number of columns in the window.
     pub columns: u64,
 }
 
@@ -84,8 +86,8 @@ fn longest(world: &World) -> u64 {
     lengths.max().unwrap_or(0)
 }
 
-/// The window of the logs that starts at `first`; at the end when there is none. Only
-/// the rows in `shown` have cells.
+/// Returns the table with `columns` columns starting at index `first`, or at the end of the logs if
+/// `first` is `None`. Only the rows in `visible_rows` get cells.
 pub fn logs(
     world: &World,
     first: Option<u64>,
@@ -93,7 +95,7 @@ pub fn logs(
     shown: &std::ops::Range<usize>,
 ) -> LogsView {
     let longest = longest(world);
-    // One column is left empty at the end: that is where the next entry goes.
+    // Leave one empty column at the end for the next entry.
     let latest = (longest + 2).saturating_sub(columns).max(1);
     let first = first.unwrap_or(latest).clamp(1, latest);
     LogsView {
@@ -104,7 +106,8 @@ pub fn logs(
     }
 }
 
-/// The rows of a window, wherever the logs end.
+/// Returns the rows for a window starting at index `first`, without clamping it to the end of the
+/// logs.
 pub fn rows(
     world: &World,
     first: u64,
@@ -147,7 +150,7 @@ fn row(host: &Host, leader: Option<&Host>, first: u64, columns: u64) -> RowView 
     }
 }
 
-/// What a server is, where a line about it says so: nothing of a follower.
+/// Returns a short label for a server's role, or for being down. Followers get an empty label.
 pub(crate) fn role_of(host: &Host) -> &'static str {
     match (host.is_up(), host.node().role()) {
         (false, _) => t!("cluster-down"),

@@ -1,8 +1,8 @@
-//! How the cluster does: leaders, availability, commit latency, elections, messages,
-//! as charts on the clock of the run.
+//! Time-series charts of a run: leadership, availability, commit latency, election rate and message
+//! rate.
 //!
-//! Counted once per event, in slots of time, so that an event costs the same however
-//! long the run is; charts are drawn from the slots.
+//! Each event is counted once, into a fixed-width time bucket, so its cost does not depend on the
+//! length of the run. The latency and rate charts are drawn from these buckets.
 
 use std::fmt::Write as _;
 
@@ -12,19 +12,19 @@ use super::fixed::{Fixed, tenths};
 use super::timeline::WIDTH;
 use crate::words;
 
-/// The height of a chart.
+/// Height of a chart, in SVG units.
 pub const HEIGHT: f64 = 40.0;
-/// The most columns of a chart.
+/// Target number of columns in a chart.
 const COLUMNS: u64 = 150;
-/// The length of a slot at first, in microseconds.
+/// Initial width of a bucket, in microseconds.
 const SLOT_US: u64 = 20_000;
-/// With more slots than this, two become one.
+/// Maximum number of buckets. Beyond it, adjacent pairs are merged.
 const MOST_SLOTS: usize = 20_000;
-/// What "now" means for a rate: the last second.
+/// Length of the trailing window over which the current value is computed.
 const NOW_US: u64 = 1_000_000;
 const MINUTE_US: f64 = 60_000_000.0;
 
-/// What happened in a stretch of time.
+/// Counters for one interval of virtual time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 struct Slot {
     messages: u32,
@@ -42,7 +42,7 @@ impl Slot {
     }
 }
 
-/// The counts of a run so far.
+/// Incrementally updated counters from which the charts of a run are drawn.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Metrics {
     generation: u64,
@@ -64,22 +64,22 @@ impl Default for Metrics {
     }
 }
 
-/// A chart.
+/// The quantity that a chart plots.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Chart {
-    /// The share of time in which some server leads.
+    /// Fraction of time during which there is a leader.
     Leader,
-    /// The share of time in which a write could commit.
+    /// Fraction of time during which a write could commit.
     Availability,
-    /// How long entries wait in the leader's log until they are committed.
+    /// Mean time from appending an entry on the leader to committing it.
     Latency,
-    /// Elections that began.
+    /// Elections started per minute.
     Elections,
-    /// Messages that arrived or got lost.
+    /// Messages delivered or lost per minute.
     Messages,
 }
 
-/// All of them.
+/// All metrics, in display order.
 pub const CHARTS: [Chart; 5] = [
     Chart::Leader,
     Chart::Availability,
@@ -88,32 +88,32 @@ pub const CHARTS: [Chart; 5] = [
     Chart::Messages,
 ];
 
-/// A chart as it is drawn.
+/// A chart, ready to draw.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ChartView {
-    /// Which one.
+    /// The plotted metric.
     pub chart: Chart,
-    /// The area below the line, as a path.
+    /// SVG path of the area under the curve.
     pub path: String,
-    /// What the top of the chart stands for.
+    /// Label for the top of the y-axis.
     pub most: String,
-    /// The value at the playhead.
+    /// Formatted value for the last second before the playhead.
     pub now: String,
-    /// The value from the beginning to the playhead.
+    /// Formatted value from the start of the run to the playhead.
     pub so_far: String,
 }
 
-/// All charts.
+/// The charts of the metrics panel.
 #[derive(Clone, PartialEq, Debug)]
 pub struct MetricsView {
-    /// The time at the right end.
+    /// Virtual time at the right edge of the charts, in microseconds.
     pub whole_us: u64,
-    /// The charts.
+    /// One chart per metric.
     pub charts: Vec<ChartView>,
 }
 
 impl Metrics {
-    /// Counts what is new. A generation that changed is counted anew.
+    /// Counts the events added since the last call. Starts over if `generation` has changed.
     pub fn follow(&mut self, run: &Run, generation: u64) {
         let Some(outline) = run.outline() else {
             return;
@@ -164,7 +164,8 @@ impl Metrics {
         &mut self.slots[place]
     }
 
-    /// What happened from one time to another, in whole slots, and how long that was.
+    /// Returns the sum of the buckets that overlap the interval, and their total width in
+    /// microseconds.
     fn sum(&self, from_us: u64, to_us: u64) -> (Slot, f64) {
         let first = from_us / self.slot_us;
         let last = (to_us.saturating_sub(1) / self.slot_us).max(first);
@@ -176,7 +177,8 @@ impl Metrics {
         (sum, ((last - first + 1) * self.slot_us) as f64)
     }
 
-    /// The charts of a run of which everything is counted.
+    /// Returns the charts for the time range `0..duration_us`, with the playhead at `now_us`. Call
+    /// [`Self::update`] first.
     pub fn view(&self, run: &Run, whole_us: u64, now_us: u64) -> MetricsView {
         let services: Vec<Service> = run.outline().map_or_else(Vec::new, |outline| {
             outline.pulse().services().iter().copied().collect()
@@ -227,7 +229,7 @@ impl Metrics {
     }
 }
 
-/// The share of a stretch of time in which something was so.
+/// Returns the fraction of the interval during which `holds` was true.
 fn share(services: &[Service], so: impl Fn(&Service) -> bool, from_us: u64, to_us: u64) -> f64 {
     let first = services.partition_point(|it| it.time.0 <= from_us);
     let mut sum = 0;
@@ -246,7 +248,7 @@ fn share(services: &[Service], so: impl Fn(&Service) -> bool, from_us: u64, to_u
     sum as f64 / (to_us - from_us).max(1) as f64
 }
 
-/// The next number that reads well: one, two or five, and zeros.
+/// Rounds up to 1, 2 or 5 times a power of ten.
 fn round_up(most: f64) -> f64 {
     let mut step = 1.0;
     loop {
@@ -259,7 +261,7 @@ fn round_up(most: f64) -> f64 {
     }
 }
 
-/// Steps, filled down to the ground.
+/// Returns the SVG path of a filled step chart.
 fn path(columns: &[(u64, u64, Option<f64>)], most: f64, whole_us: u64) -> String {
     let x = |us: u64| tenths(us as f64 / whole_us.max(1) as f64 * WIDTH);
     let mut path = String::new();
@@ -302,13 +304,13 @@ mod tests {
             run.seek_time(Time(step * 100_000));
             along.follow(&run, 0);
             if step % 10 == 0 {
-                // Going back changes nothing.
+                // Seeking backwards does not change the counts.
                 run.seek_time(Time(step * 10_000));
                 along.follow(&run, 0);
             }
         }
         assert_eq!(along, counted(&run));
-        // Another generation is counted anew.
+        // A new generation is counted from scratch.
         run.seek_time(Time(1_000_000));
         run.act(Time(1_000_000), parse_action("crash all").unwrap());
         along.follow(&run, 1);
@@ -344,7 +346,8 @@ mod tests {
         };
         assert_eq!(at(2_000_000, Chart::Leader).now, "100 %");
         assert_eq!(at(7_500_000, Chart::Leader).now, "0 %");
-        // Cut off, the leader leads and cannot commit, until the others elect one.
+        // The isolated leader cannot commit, so the cluster is unavailable until the others elect a
+        // new one.
         let services = run.outline().unwrap().pulse().services();
         let gap = services
             .iter()

@@ -1,7 +1,8 @@
-//! What stands in the words beside the picture: one sentence at a time.
+//! Chooses the caption shown next to the cluster view.
 //!
-//! While time passes it is the story: what the scenario says, or else how the cluster
-//! does. While time stands still it is the event, with the paper's words below it.
+//! During playback this is the scenario's own caption or, failing that, a summary of the cluster's
+//! status. While paused it is usually a description of the last event, together with the Raft
+//! paper's terms for it. The [`Audience`] determines when the scenario's caption takes precedence.
 
 use raftworks_sim::{Action, EventKind, Run, Term, World};
 
@@ -9,59 +10,60 @@ use crate::picture::Topic;
 use crate::words::{self, Shape};
 use crate::{Playhead, term_class, told};
 
-/// A part of a text: its words, or the shape of the thing that the word before it names.
+/// A piece of a caption: either text or an inline icon.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Piece {
-    /// Words.
+    /// Plain text.
     Words(String),
-    /// A shape as it stands in the picture.
+    /// An icon that shows how the preceding word is drawn in the cluster view.
     Shape(Shape),
 }
 
-/// Whose sentence it is.
+/// The origin of a caption.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Voice {
-    /// The scenario's.
+    /// The scenario's script.
     Story,
-    /// It says what the latest event was.
+    /// A description of the last event.
     Event,
-    /// It says how the cluster does.
+    /// A summary of the cluster's status.
     Situation,
 }
 
-/// What stands in the words.
+/// The caption for the current playhead position.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Narration {
-    /// Whose sentence it is.
+    /// The origin of the caption.
     pub voice: Voice,
-    /// The large one.
+    /// The first sentence, shown in large type.
     pub headline: String,
-    /// What follows it.
+    /// The rest of the caption.
     pub more: Vec<Piece>,
-    /// The paper's words, with the section, and the number of the event.
+    /// Footnote with the paper's terms for the last event, the section number and the event number.
     pub paper: String,
-    /// The latest event, when there is one.
+    /// The number of the last event, if any.
     pub event: Option<u64>,
-    /// What the picture shows strongly.
+    /// The aspect that the cluster view should emphasize.
     pub about: Option<Topic>,
-    /// What would help the cluster: a label for a button, and what that does.
+    /// A button label and an action that would repair the cluster.
     pub help: Option<(String, Action)>,
-    /// The class of the leader's term: shapes have its colour.
+    /// CSS class for the color of the leader's term, used for inline icons.
     pub term_class: String,
 }
 
-/// For whom the words are.
+/// The kind of user, which determines when the scenario's captions take precedence.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Audience {
-    /// Whoever reads a chapter: the story is never interrupted.
+    /// A user following the tutorial. The scenario's caption always takes precedence.
     Learner,
-    /// Whoever wants to know what happened at this moment.
+    /// A user exploring freely, who sees the last event while paused.
     Explorer,
-    /// Whoever reads somebody else's page: its author has the word, until the reader acts.
+    /// A visitor to a page that embeds the player. The scenario's caption takes precedence until
+    /// the visitor acts.
     Guest,
 }
 
-/// What stands in the words at this moment.
+/// Returns the caption for the current playhead position.
 pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
     let world = run.world();
     let last = world.last_event();
@@ -83,7 +85,7 @@ pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
     };
     let is_said_now = last.is_some_and(|event| matches!(event.kind, EventKind::Narrated));
     let is_undisturbed = !has_acted(run);
-    // Whoever does something wants to know what it means, not that it was done.
+    // After a user action, show its effect on the cluster rather than repeating the action.
     let is_own = last.is_some_and(|event| {
         let mut own = run.actions().iter().rev();
         own.any(|it| it.number == event.number && !it.action.is_request())
@@ -126,7 +128,7 @@ pub fn narration(run: &Run, head: Playhead, audience: Audience) -> Narration {
     narration
 }
 
-/// Whether the reader did something after the scenario last spoke.
+/// Returns whether the user has acted since the scenario's latest caption.
 fn has_acted(run: &Run) -> bool {
     let said = run.world().caption().map(|caption| caption.time);
     let done = run.actions().iter().rev();
@@ -134,7 +136,7 @@ fn has_acted(run: &Run) -> bool {
     done.next().is_some_and(|action| Some(action.time) >= said)
 }
 
-/// The first sentence, and the rest.
+/// Splits `text` into its first sentence and the remainder.
 pub fn split(text: &str) -> (&str, &str) {
     let ends = text
         .char_indices()
@@ -150,15 +152,16 @@ pub fn split(text: &str) -> (&str, &str) {
     (text, "")
 }
 
-/// Puts the shape of a thing behind its word, the first time that the scenario uses it.
+/// Splits `rest_of_caption` into pieces, adding an icon after each term that the scenario uses for
+/// the first time. `original` is the whole untranslated caption.
 fn with_shapes(world: &World, original: &str, more: &str) -> Vec<Piece> {
     let earlier: Vec<String> = {
-        // The title and what it is about come first.
+        // Skip the scenario's title and description.
         let texts = world.scenario().texts().skip(2);
         let texts = texts.take_while(|text| *text != original);
         texts.map(|text| told(world, text).to_string()).collect()
     };
-    // It has the colour of one term: of two leaders, it would mean the wrong one.
+    // The leader icon has the color of one term, which would mislead if there are several leaders.
     let lead_several = world.hosts().iter().filter(|host| host.leads()).count() > 1;
     let mut pieces = Vec::new();
     let mut rest = more;
@@ -182,37 +185,38 @@ fn with_shapes(world: &World, original: &str, more: &str) -> Vec<Piece> {
     pieces
 }
 
-/// Where a word stands, whole.
+/// Returns the byte offset of the first whole-word occurrence of `word`.
 fn find_word(text: &str, word: &str) -> Option<usize> {
     let mut places = text.match_indices(word).map(|(place, _)| place);
     places.find(|&place| {
         let before = text[..place].chars().next_back();
         let after = text[place + word.len()..].chars().next();
-        // A shape between a word and its comma would look lost.
+        // Skip words followed by punctuation, where an icon would look misplaced.
         let is_letter = |letter: Option<char>| letter.is_some_and(char::is_alphabetic);
         !is_letter(before) && after.is_none_or(|letter| letter == ' ')
     })
 }
 
-/// How long it takes to read a text, in milliseconds: a second, and a quarter for each word.
+/// Estimates the reading time of `text` in milliseconds: one second, plus 250 ms per word.
 pub fn reading_ms(text: &str) -> f64 {
     1_000.0 + 250.0 * text.split_whitespace().count() as f64
 }
 
-/// How many events are simulated ahead to find the next sentence.
+/// Maximum number of events to simulate ahead in search of the next caption.
 const MOST_AHEAD: u32 = 20_000;
-/// The same where no sentence is left, and only harm can come.
+/// The look-ahead limit once the script has ended and only a violation can change the caption.
 const SOME_AHEAD: u32 = 500;
 
-/// The event that is the next sentence of the scenario, and how long it is until then, in
-/// microseconds.
+/// Returns the event number of the scenario's next caption and the virtual time until then, in
+/// microseconds. Returns `None` if there is none within the look-ahead limit.
 pub fn until_next_sentence(run: &Run) -> Option<(u64, u64)> {
     let has_script = run.world().has_script();
     let sentence = |world: &World| world.caption().map(|caption| caption.number);
     has_script.then(|| until_change(run, MOST_AHEAD, sentence))?
 }
 
-/// The same, where the first violation takes the sentence, too: what went wrong is told instead.
+/// Like [`until_next_caption`], but also stops at the first violation, whose explanation replaces
+/// the caption.
 pub fn until_next_text(run: &Run) -> Option<(u64, u64)> {
     let text = |world: &World| {
         let said = world.caption().map(|caption| caption.number);

@@ -1,4 +1,5 @@
-//! What will happen next, if nobody does anything, for those who step.
+//! View model of the list of upcoming events, for users who step through a run: in-flight messages,
+//! pending disk writes, timers and scheduled actions.
 
 use raftworks_sim::{
     Action, Address, Coming, Fate, Fault, MessageId, Run, Selector, ServerId, Upcoming,
@@ -10,55 +11,56 @@ use crate::i18n;
 use crate::t;
 use crate::words;
 
-/// The most that is listed.
+/// Maximum number of upcoming simulator events to list.
 const MOST_ROWS: usize = 80;
 
-/// Something that will happen.
+/// An event that will happen unless the user intervenes.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NextRow {
-    /// Tells it from the others.
+    /// Unique key of the row.
     pub key: String,
-    /// How long until then; nothing for what waits for somebody.
+    /// Virtual microseconds until the event, or `None` if it has no scheduled time, like a held
+    /// message.
     pub in_us: Option<u64>,
-    /// When.
+    /// The formatted time of the event, or empty if it has none.
     pub time: String,
-    /// What it is, for the style: `message`, `write`, `timer`, `client` or `plan`.
+    /// CSS class for the kind of event: `message`, `write`, `timer`, `client` or `plan`.
     pub class: &'static str,
-    /// The class that colours it.
+    /// CSS class for the color of a message.
     pub term_class: String,
-    /// What, in words.
+    /// Description of the event.
     pub text: String,
-    /// What is selected when it is pressed.
+    /// The selection to make when the row is clicked.
     pub selection: Selection,
-    /// Whom it concerns, and which entries.
+    /// The servers and log entries to highlight on hover.
     pub of: Option<Pointed>,
-    /// What can be done to it: a name, and the action.
+    /// The row's buttons, each with its action.
     pub acts: Vec<(NextAct, Action)>,
 }
 
-/// What can be done to something that will happen.
+/// A button on an upcoming event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NextAct {
-    /// Let it happen now.
+    /// Triggers the event now.
     Now,
-    /// Stop a message where it is.
+    /// Holds the message in flight.
     Hold,
-    /// Let it go on.
+    /// Releases a held message.
     Release,
-    /// Lose it.
+    /// Drops the message.
     Drop,
 }
 
-/// What will happen.
+/// The list of upcoming events.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct NextView {
-    /// In order; what waits comes last.
+    /// The rows in time order. Events without a scheduled time come last.
     pub rows: Vec<NextRow>,
-    /// How much more there is.
+    /// Number of further events that are not listed.
     pub more: usize,
 }
 
-/// What will happen after this moment.
+/// Returns the events that are pending at the playhead, with delays measured from `now_us`.
 pub fn next(run: &Run, now_us: u64) -> NextView {
     let mut coming = run.world().upcoming();
     let more = coming.len().saturating_sub(MOST_ROWS);
@@ -67,7 +69,7 @@ pub fn next(run: &Run, now_us: u64) -> NextView {
         .iter()
         .map(|coming| row(run, now_us, coming))
         .collect();
-    // In the past, what the reader did then comes again.
+    // After a rewind, the user's recorded actions will be replayed, so list them too.
     let moment = run.moment();
     for action in run
         .actions()

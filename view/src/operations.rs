@@ -1,6 +1,7 @@
-//! What clients asked and were told, as a diagram: a lane for each client, a bar for
-//! each operation from when it was asked to when it was answered, and a dot where it
-//! took effect.
+//! Diagram of the client history.
+//!
+//! Each client has a lane, and each operation is a bar from its invocation to its response. A dot
+//! on the bar marks the linearization point, at which the operation took effect.
 
 use raftworks_sim::check::history::{End, Record};
 use raftworks_sim::{Index, Invocation, Outcome, Run, Told, World};
@@ -9,76 +10,75 @@ use super::diagram::picture::{Around, Label, Paint, Picture, Style};
 use super::diagram::window::{Window, axis_step};
 use crate::words;
 
-/// The height of the axis above the lanes.
+/// Height of the time axis above the lanes, in pixels.
 pub const AXIS: f64 = 22.0;
-/// The height of a bar, and of what it needs around it.
+/// Height of a bar, and of the line that contains it, in pixels.
 const BAR: f64 = 20.0;
 const LINE: f64 = 27.0;
-/// Room for the name of a lane, and below its last line.
+/// Space for a lane's label, and padding below its last line, in pixels.
 const HEAD: f64 = 17.0;
 const FOOT: f64 = 5.0;
-/// The most operations of one client side by side.
+/// Maximum number of lines in a lane. Further concurrent operations share the last line.
 const MOST_LINES: usize = 8;
-/// A letter's width, about.
+/// Approximate width of a character, in pixels.
 const LETTER: f64 = 6.6;
 
-/// How an operation ended, as far as the diagram tells them apart.
+/// The status of an operation, which determines how its bar is drawn.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Ended {
-    /// It was done.
+    /// The operation succeeded.
     Done,
-    /// It was answered, and changed nothing: the value was another one, or it has failed.
+    /// The operation had no effect, because it failed or its compare-and-set did not match.
     Refused,
-    /// Nobody knows: its client gave up.
+    /// The client gave up, so the outcome is unknown.
     Unknown,
-    /// Its client still waits.
+    /// The client is still waiting for a response.
     Open,
 }
 
-/// Where an operation is drawn.
+/// The bar that represents one operation.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Bar {
-    /// Its number in the history.
+    /// The operation's number in the history.
     pub number: u64,
-    /// Its client.
+    /// The id of the client that invoked it.
     pub client: u32,
-    /// Its line in the client's lane.
+    /// The line within the client's lane.
     line: usize,
-    /// When it was asked.
+    /// Virtual time of the invocation.
     pub from_us: u64,
-    /// When it was answered, or given up.
+    /// Virtual time at which the response arrived or the client gave up.
     pub to_us: Option<u64>,
-    /// When it took effect, or when what it read was current.
+    /// Virtual time of the linearization point, if known.
     pub point_us: Option<u64>,
-    /// How it ended.
+    /// The operation's status.
     pub ended: Ended,
-    /// Whether it reads.
+    /// Whether the operation is a read.
     pub reads: bool,
-    /// Whether no order explains its answer.
+    /// Whether the operation is implicated in a linearizability violation.
     pub broken: bool,
-    /// In few words.
+    /// Short description, such as `x=5`.
     label: String,
 }
 
-/// The operations in a window.
+/// The layout of the operations in a time window.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Operations {
-    /// The bars, in the order in which they began.
+    /// The bars, in order of invocation.
     pub bars: Vec<Bar>,
-    /// How many lines each client has.
+    /// Number of lines in each client's lane.
     lines: Vec<usize>,
 }
 
-/// What stands out.
+/// The parts of the diagram to highlight.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Chosen {
-    /// The selected client.
+    /// The id of the selected client.
     pub client: Option<u32>,
-    /// The chosen operation.
+    /// The number of the selected operation.
     pub operation: Option<u64>,
 }
 
-/// How an operation ended.
 fn ended(record: &Record) -> Ended {
     match &record.end {
         End::Open => Ended::Open,
@@ -91,8 +91,7 @@ fn ended(record: &Record) -> Ended {
     }
 }
 
-/// The commands that took effect, with their entries and times, in the order of the
-/// log.
+/// Returns the log index and time of each command that took effect, in log order.
 fn effects<'a>(records: impl Iterator<Item = &'a Record>) -> Vec<(Index, u64)> {
     let effects = records.filter_map(|record| record.effect.as_ref());
     let mut effects: Vec<_> = effects.map(|it| (it.index, it.at.time.0)).collect();
@@ -100,9 +99,10 @@ fn effects<'a>(records: impl Iterator<Item = &'a Record>) -> Vec<(Index, u64)> {
     effects
 }
 
-/// When an operation took effect: what went through the log, when its entry was first
-/// applied; a read beside the log, at the earliest moment in it at which what it was
-/// told was current.
+/// Returns the time of an operation's linearization point.
+///
+/// For a command, this is when its entry was first applied. For a read that bypasses the log, it is
+/// the earliest time during the read at which the returned value was current.
 fn point(effects: &[(Index, u64)], record: &Record) -> Option<u64> {
     if let Some(effect) = &record.effect {
         return Some(effect.at.time.0);
@@ -113,15 +113,18 @@ fn point(effects: &[(Index, u64)], record: &Record) -> Option<u64> {
     if !matches!(record.invocation, Invocation::Read { .. }) {
         return None;
     }
-    // The latest command that the server had applied when it read.
+    // Find the last command that the server had applied when it served the read.
     let before = effects.partition_point(|(applied, _)| applied <= index);
     let applied = before.checked_sub(1).map_or(0, |place| effects[place].1);
     Some(applied.max(record.invoked.time.0).min(at.time.0))
 }
 
 impl Operations {
-    /// The operations that are under way between two times, by what is known at the
-    /// end of the run. With more than can be told apart, the shortest are left out.
+    /// Lays out the operations that overlap `from_us..=to_us` on a diagram `width` pixels wide.
+    ///
+    /// Uses the whole simulated history, regardless of the playhead. An operation that ends in the
+    /// same pixel column as the previous one on its line is omitted, unless it is part of a
+    /// violation.
     pub fn new(run: &Run, from_us: u64, to_us: u64, width: f64) -> Operations {
         let world = run.latest();
         let clients = world.clients().len();
@@ -129,7 +132,8 @@ impl Operations {
             bars: Vec::new(),
             lines: vec![1; clients],
         };
-        // Until when each line is taken, and in which column something was drawn last.
+        // For each line of each lane: the time until which it is occupied, and the last pixel
+        // column drawn.
         let mut taken: Vec<Vec<(u64, i64)>> = vec![Vec::new(); clients];
         let per_px = (to_us.saturating_sub(from_us)).max(1) as f64 / width.max(1.0);
         let broken = broken(world);
@@ -140,7 +144,7 @@ impl Operations {
             }
             let ended_us = record.ended().map(|at| at.time.0);
             let client = record.client.0 as usize;
-            // What was given up may take effect for ever; its bar goes on for a while.
+            // An abandoned operation can take effect at any later time, but counts as ended here.
             if ended_us.is_some_and(|at| at < from_us) || client >= clients {
                 continue;
             }
@@ -171,7 +175,7 @@ impl Operations {
                 label: record.invocation.to_string(),
             });
         }
-        // Points are looked for only where they can be seen.
+        // Skip linearization points if the bars are too dense to show them.
         if (all.bars.len() as f64) < width {
             all.find_points(world, to_us);
         }
@@ -188,7 +192,7 @@ impl Operations {
         }
     }
 
-    /// The height of everything.
+    /// Returns the height of the diagram in pixels.
     pub fn height(&self) -> f64 {
         AXIS + self
             .lines
@@ -197,7 +201,7 @@ impl Operations {
             .sum::<f64>()
     }
 
-    /// The clients with the tops and heights of their lanes.
+    /// Returns `(client, top, height)` for each lane.
     pub fn lanes(&self) -> impl Iterator<Item = (u32, f64, f64)> + '_ {
         let mut top = AXIS;
         self.lines.iter().zip(0_u32..).map(move |(lines, client)| {
@@ -214,7 +218,7 @@ impl Operations {
         })
     }
 
-    /// The operation at a place, with the reach of a pointer.
+    /// Returns the bar nearest to `(x, y)`, if one is within `tolerance` pixels.
     pub fn at(&self, window: &Window, width: f64, (x, y): (f64, f64), reach: f64) -> Option<&Bar> {
         let x_of = |us: u64| (us as f64 - window.from) / window.span * width;
         let near = |bar: &&Bar| {
@@ -230,7 +234,7 @@ impl Operations {
         self.bars.iter().filter(near).min_by_key(distance)
     }
 
-    /// Draws them.
+    /// Draws the diagram with the playhead at `now_us`.
     pub fn draw(
         &self,
         window: &Window,
@@ -282,8 +286,8 @@ impl Operations {
         picture
     }
 
-    /// Filled: a write; hollow: a read; dashed: nothing changed; open on the right:
-    /// nobody knows, or not yet.
+    /// Draws one bar: filled for a write, hollow for a read, dashed if it had no effect, and open
+    /// on the right if it is pending or its outcome is unknown.
     fn draw_bar(
         &self,
         picture: &mut Picture,
@@ -311,7 +315,7 @@ impl Operations {
         match bar.ended {
             Ended::Done | Ended::Refused => picture.rect(stroke, [left, y, right - left, BAR]),
             Ended::Open | Ended::Unknown => {
-                // Given up: beyond that it may take effect, and nobody hears of it.
+                // An abandoned operation may still take effect, so extend its bar with dashes.
                 let open = if bar.ended == Ended::Unknown {
                     picture.line(stroke, [right, y, right, y + BAR]);
                     picture.width + 20.0
@@ -353,7 +357,7 @@ fn is_read(invocation: &Invocation) -> bool {
     }
 }
 
-/// The operations whose answers no order explains.
+/// Returns the numbers of the operations implicated in a linearizability violation.
 fn broken(world: &World) -> Vec<u64> {
     let suspicions = world.suspicions().iter();
     let proven = suspicions.filter(|it| it.explanation.told == Told::NotLinearizable);
@@ -361,7 +365,7 @@ fn broken(world: &World) -> Vec<u64> {
     both.flatten().collect()
 }
 
-/// The marks of time.
+/// Draws the time axis and its grid lines.
 fn axis(picture: &mut Picture, window: &Window, height: f64) {
     let step = axis_step(window.span, picture.width / 90.0);
     let mut at = (window.from / step).ceil() * step;
@@ -383,8 +387,8 @@ fn axis(picture: &mut Picture, window: &Window, height: f64) {
     }
 }
 
-/// The moment that a click on an operation means: that when it was asked, when it took
-/// effect, or when it was answered, whichever is nearest.
+/// Returns the position to seek to when operation `number` is clicked: just after its invocation,
+/// its effect or its end, whichever is nearest to `near_us`.
 pub fn moment_of(run: &Run, number: u64, near_us: u64) -> Option<u64> {
     let record = run.latest().history().get(number)?;
     let mut moments = vec![record.invoked];
@@ -396,7 +400,7 @@ pub fn moment_of(run: &Run, number: u64, near_us: u64) -> Option<u64> {
     Some(nearest.event + 1)
 }
 
-/// An operation in one sentence, for those who point at it and for those who hear it.
+/// Describes operation `number` in one sentence, for tooltips and screen readers.
 pub fn sentence(run: &Run, number: u64) -> Option<String> {
     let record = run.latest().history().get(number)?;
     let effects = effects(run.latest().history().records());

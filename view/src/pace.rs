@@ -1,11 +1,13 @@
-//! How wall-clock time becomes virtual time. Pure, so that it is tested
-//! without a browser.
+//! Playback speed: conversion from wall-clock time to simulated time.
+//!
+//! Speeds are in simulated seconds per wall-clock second. The functions are pure, so they can be
+//! tested without a browser.
 
-/// The slowest and the fastest speed: five decades.
+/// Minimum playback speed, five orders of magnitude below [`MAX_SPEED`].
 pub const MIN_SPEED: f64 = 0.001;
-/// The fastest speed.
+/// Maximum playback speed.
 pub const MAX_SPEED: f64 = 100.0;
-/// The speed that a newcomer sees: an election takes a few seconds.
+/// Default playback speed, at which an election takes a few seconds.
 pub const DEFAULT_SPEED: f64 = 0.05;
 /// The playback time of a scenario that has an `application`, in wall-clock seconds.
 pub const APPLICATION_PLAYBACK_S: u64 = 32;
@@ -15,42 +17,41 @@ pub fn application_speed(scenario: &raftworks_sim::Scenario) -> f64 {
     (scenario.until.0 / APPLICATION_PLAYBACK_S) as f64 / 1e6
 }
 
-/// How fast time passes.
+/// The policy that determines the playback speed.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Pace {
-    /// As the reader reads: from one sentence to the next in the time that the first one
-    /// takes.
+    /// Adapts the speed so that each caption stays on screen long enough to be read.
     Reading,
-    /// So many virtual seconds in each second.
+    /// A constant speed, in simulated seconds per second.
     Fixed(f64),
 }
 
-/// The fixed paces that are offered.
+/// The preset speeds offered to the user.
 pub const FIXED: [f64; 5] = [0.005, 0.02, DEFAULT_SPEED, 0.2, 1.0];
 
-/// Between two sentences, time never passes faster than this: something is to be seen.
+/// Maximum speed at reading pace, so that the animation can still be followed.
 const FASTEST_READING: f64 = 0.25;
-/// Nor slower, unless the next sentence comes at once.
+/// Minimum speed at reading pace.
 const SLOWEST_READING: f64 = 0.004;
 
-/// How fast time passes where the next sentence is so far away, and this one takes so long
-/// to read.
+/// Returns the speed at which the `until_next_us` before the next caption take `reading_ms` of
+/// wall-clock time, clamped to a watchable range.
 pub fn reading_speed(until_next_us: u64, needs_ms: f64) -> f64 {
     let speed = until_next_us as f64 / 1_000.0 / needs_ms;
     speed.clamp(SLOWEST_READING, FASTEST_READING)
 }
 
-/// The longest wall-clock step that counts, in milliseconds: a tab that was in
-/// the background, or a machine that stalled, must not make the run jump.
+/// Maximum wall-clock time counted per frame, in milliseconds. It keeps the run from jumping after
+/// the browser tab was in the background or the machine stalled.
 const MAX_STEP_MS: f64 = 100.0;
 
-/// How far virtual time moves, in microseconds, when this much wall-clock time
-/// passed.
+/// Returns the simulated microseconds that pass in a frame of `wall_ms` milliseconds. A frame
+/// counts as at most 100 ms.
 pub fn advance_us(wall_ms: f64, speed: f64) -> f64 {
     wall_ms.clamp(0.0, MAX_STEP_MS) * 1_000.0 * speed
 }
 
-/// A speed within the bounds; anything that is no number becomes the default.
+/// Clamps `speed` to the supported range. NaN and infinities become [`DEFAULT_SPEED`].
 pub fn clamp_speed(speed: f64) -> f64 {
     if speed.is_finite() {
         speed.clamp(MIN_SPEED, MAX_SPEED)
@@ -59,13 +60,13 @@ pub fn clamp_speed(speed: f64) -> f64 {
     }
 }
 
-/// How many steps the slider has: ten for each of five decades.
+/// Number of steps on the logarithmic speed slider: ten per power of ten.
 pub const SLIDER_STEPS: u32 = 50;
 
-/// The ten steps of a decade, rounded to two digits.
+/// Ten logarithmically spaced steps within a power of ten, rounded to two digits.
 const DECADE: [f64; 10] = [1.0, 1.3, 1.6, 2.0, 2.5, 3.2, 4.0, 5.0, 6.3, 8.0];
 
-/// The speed at a step of the slider.
+/// Returns the speed at a slider position.
 pub fn speed_of(step: u32) -> f64 {
     let decade = match step / 10 {
         0 => 0.001,
@@ -80,14 +81,14 @@ pub fn speed_of(step: u32) -> f64 {
     DECADE[(step % 10) as usize] * decade
 }
 
-/// The step of the slider that is nearest to a speed.
+/// Returns the lowest slider position whose speed is at least `speed`, or the last position.
 pub fn slider_of(speed: f64) -> u32 {
     let close = 1e-9;
     let above = (0..=SLIDER_STEPS).find(|&step| speed_of(step) >= speed - close);
     above.unwrap_or(SLIDER_STEPS)
 }
 
-/// The next of 1, 2, 5, 10, … times a power of ten, faster or slower.
+/// Returns the next faster or slower speed in the 1-2-5 series, within the supported range.
 pub fn next_speed(speed: f64, faster: bool) -> f64 {
     const STEPS: [f64; 16] = [
         0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0,

@@ -1,4 +1,8 @@
-//! What the page shows, as one value that changes in one place ([`Page::after`]).
+//! The playground's UI state and its reducer.
+//!
+//! [`AppState`] holds everything on screen that is not part of the run: the active tab, panels,
+//! dialogs, the selection and the lab inputs. It changes only through [`AppState::with_change`], a
+//! pure function of the old state and a [`UiChange`].
 
 use std::any::Any;
 use std::rc::Rc;
@@ -10,27 +14,27 @@ use crate::Selection;
 use crate::embedding::{Controls, Embedding};
 use crate::gate::Gate;
 
-/// The four ways to ask the cluster something. Changing rooms keeps the run.
+/// A tab of the playground, or one of the labs within the *Labs* tab. Switching tabs keeps the run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Room {
-    /// Ten chapters.
+    /// The ten-chapter course.
     #[default]
     Learn,
-    /// Do anything to it.
+    /// The sandbox, with all controls and panels.
     Explore,
-    /// Take a rule of Raft away, and see what it was for.
+    /// Experiments that disable a Raft rule to show why it is needed.
     BreakIt,
-    /// Ask what if.
+    /// The quorum lab, which answers what-if questions. It also represents all labs in the header.
     Labs,
     /// A lab that replaces the cluster view with its own, identified by its name in URLs.
     Lab(&'static str),
 }
 
-/// The rooms, in the order of the header.
+/// The tabs shown in the header, in order.
 pub const ROOMS: [Room; 4] = [Room::Learn, Room::Explore, Room::BreakIt, Room::Labs];
 
 impl Room {
-    /// Its name in links and for tests.
+    /// Returns the identifier used in links and tests.
     pub fn key(self) -> &'static str {
         match self {
             Room::Learn => "learn",
@@ -47,44 +51,44 @@ impl Room {
         all.find(|room| room.key() == key)
     }
 
-    /// Whether the header shows this room when the reader is here.
+    /// Returns whether the header highlights `tab` while `self` is active.
     pub fn is_in(self, room: Room) -> bool {
         self == room || (self.has_own_picture() && room == Room::Labs)
     }
 
-    /// Whether it shows something else than the cluster.
+    /// Returns whether this is a lab that replaces the cluster view.
     pub fn has_own_picture(self) -> bool {
         matches!(self, Room::Lab(_))
     }
 }
 
-/// What stands under the sentence in *Explore*.
+/// A panel shown below the caption in the *Explore* tab.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Panel {
-    /// The logs, aligned by index.
+    /// The servers' logs, aligned by index.
     #[default]
     Logs,
-    /// Every event, in a list that can be searched.
+    /// A searchable list of all events.
     Events,
-    /// The state machine and the sessions of each server.
+    /// Each server's state machine and client sessions.
     Values,
-    /// What clients asked and were told.
+    /// Client requests and their responses.
     Requests,
-    /// What will happen.
+    /// Upcoming events.
     Next,
-    /// How the cluster does.
+    /// Cluster metrics.
     Metrics,
-    /// Everything that can be done to what is selected.
+    /// All controls for the current selection.
     Controls,
-    /// Who takes part.
+    /// Cluster membership.
     Members,
-    /// The options of Raft.
+    /// Raft options.
     Options,
-    /// What must hold, and whether it does.
+    /// The checked properties and their status.
     Properties,
 }
 
-/// The panels that are tabs; the others are opened by what they are about.
+/// The panels listed in the panel's tab bar. The others open from the elements they relate to.
 pub const TABS: [Panel; 6] = [
     Panel::Logs,
     Panel::Events,
@@ -95,7 +99,7 @@ pub const TABS: [Panel; 6] = [
 ];
 
 impl Panel {
-    /// Its name for tests and the style sheet.
+    /// Returns the identifier used in tests and in the style sheet.
     pub fn key(self) -> &'static str {
         match self {
             Panel::Logs => "logs",
@@ -112,32 +116,32 @@ impl Panel {
     }
 }
 
-/// How the cluster is drawn.
+/// The main visualization of the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Projection {
-    /// Servers on a ring, at this moment.
+    /// The cluster view: servers arranged in a ring, at the playhead.
     #[default]
     Ring,
-    /// Lanes in time.
+    /// The sequence diagram.
     Sequence,
     /// Two branches side by side.
     Compare,
 }
 
-/// What lies over the page until it is closed.
+/// A modal dialog.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Dialog {
-    /// Find or do anything.
+    /// The command palette.
     Find,
-    /// Chapters, scenarios, rules.
+    /// The table of contents: chapters, scenarios and rules.
     Contents,
-    /// The text of the scenario.
+    /// The scenario editor.
     Edit,
-    /// Share this moment.
+    /// Sharing options for the current position.
     Share,
-    /// Keys and shapes.
+    /// Keyboard shortcuts and the legend.
     Help,
-    /// Open a trace, or save one.
+    /// Trace import and export.
     Traces,
 }
 
@@ -160,88 +164,91 @@ impl PartialEq for LabState {
 
 impl Eq for LabState {}
 
-/// What the page shows.
+/// The state of the playground's user interface.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Page {
-    /// Where the reader is.
+    /// The active tab.
     pub room: Room,
-    /// What stands under the sentence.
+    /// The panel below the caption.
     pub panel: Panel,
-    /// How the cluster is drawn.
+    /// The main visualization.
     pub projection: Projection,
-    /// What is selected; all views share it.
+    /// The selection, shared by all views.
     pub selection: Selection,
-    /// Whether something was just done to it: its menu is put away, and does not cover what
-    /// comes of that.
+    /// Whether an action was just applied to the selection. This hides the context menu so that it
+    /// does not cover the effect.
     pub is_done: bool,
-    /// What the reader wanted to do, and what speaks against it.
+    /// Actions that await the user's confirmation, with the warning to show.
     pub gate: Option<Rc<Gate>>,
-    /// What lies over the page.
+    /// The open dialog, if any.
     pub dialog: Option<Dialog>,
-    /// The servers on one side of a partition that is being drawn.
+    /// While the user is defining a partition, the servers on one side of it, sorted by ID.
     pub side: Option<Vec<ServerId>>,
     /// The state of each lab whose parameters differ from their defaults.
     pub lab_states: Vec<LabState>,
-    /// The laboratory in which the reader was last.
+    /// The most recently visited lab.
     pub lab: Room,
-    /// The link that the reader followed into a laboratory, until it is read what it asks there.
+    /// Query parameters of a link to a lab, kept until the lab has parsed them.
     pub followed: Option<Rc<str>>,
-    /// What the reader asked why.
+    /// The "why" question whose answer is on display.
     pub question: Option<Question>,
-    /// Whether it is shown to a room full of people: picture, sentence, bar.
+    /// Whether presentation mode is on. It shows only the cluster view, the caption and the
+    /// timeline.
     pub is_lecture: bool,
-    /// How it is embedded, where it is a small player in somebody else's page.
+    /// The layout, if the player is embedded in another page.
     pub embedding: Option<Embedding>,
-    /// Whether the panel is up where there is no room beside the picture.
+    /// Whether the panel is open as a bottom sheet, on screens too narrow to show it beside the
+    /// cluster view.
     pub is_sheet_up: bool,
 }
 
-/// A change of the page.
+/// An update to the [`AppState`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Change {
-    /// Go to a room.
+    /// Switches to a tab.
     Room(Room),
-    /// Show a panel.
+    /// Shows a panel.
     Panel(Panel),
-    /// Draw the cluster in this way.
+    /// Switches the main visualization.
     Projection(Projection),
-    /// Select something, or put a server on the other side of a partition.
+    /// Selects an element. While a partition is being defined, moves a server to the other side
+    /// instead.
     Select(Selection),
-    /// Something was done to what is selected.
+    /// Records that an action was applied to the selection.
     Done,
-    /// Ask whether that shall be done, or no more.
+    /// Shows or dismisses the confirmation prompt for risky actions.
     Gate(Option<Rc<Gate>>),
-    /// Show everything that can be done to this.
+    /// Selects an element and shows all of its controls.
     Controls(Selection),
-    /// Open a dialog.
+    /// Opens a dialog.
     Open(Dialog),
-    /// Close the dialog.
+    /// Closes the dialog.
     Close,
-    /// Begin to draw a partition.
+    /// Starts defining a partition.
     Partition,
-    /// End it.
+    /// Stops defining a partition.
     EndPartition,
     /// Set the parameters of a lab.
     Lab(LabState),
-    /// Ask what a link asks in a laboratory, as soon as that can be read, or no more.
+    /// Stores a link's query parameters until the lab can parse them, or clears them.
     Follow(Option<Rc<str>>),
-    /// Put the panel away, where it lies over the picture.
+    /// Closes the bottom sheet.
     LowerSheet,
-    /// Ask why, or put the answer away.
+    /// Shows or dismisses the answer to a "why" question.
     Ask(Option<Question>),
-    /// Show it to a room full of people, or no more.
+    /// Toggles presentation mode.
     Lecture,
-    /// Take back the last thing that was opened: one step at a time.
+    /// Dismisses the topmost prompt, dialog, mode, panel or selection, as the Escape key does.
     Back,
 }
 
 impl Page {
-    /// Whether it is a small player in somebody else's page.
+    /// Returns whether the player is embedded in another page.
     pub fn is_embed(&self) -> bool {
         self.embedding.is_some()
     }
 
-    /// Whether what can be done to the selected thing is offered beside it.
+    /// Returns whether the selection's context menu should be shown.
     pub fn has_verbs(&self) -> bool {
         let embedding = self.embedding.as_ref();
         let may_act = embedding.is_none_or(|it| it.controls == Controls::Full);
@@ -271,16 +278,16 @@ impl Page {
         self.lab_state(self.room).map_or("", |state| &state.query)
     }
 
-    /// The page after a change.
+    /// Returns the state that results from applying `change`.
     #[must_use]
     pub fn after(&self, change: &Change) -> Page {
         let mut page = self.clone();
-        // Whoever does something else has decided.
+        // Any other interaction dismisses a pending confirmation.
         page.gate = None;
         page.followed = None;
         match *change {
             Change::Room(room) => {
-                // Whoever comes back finds the question that they left.
+                // Returning to *Labs* reopens the lab that the user last visited.
                 let returns = room == Room::Labs && !self.room.is_in(Room::Labs);
                 let room = if returns && self.lab.has_own_picture() {
                     self.lab
@@ -295,7 +302,7 @@ impl Page {
                 page.question = None;
                 page.is_sheet_up = false;
                 if room == Room::Labs {
-                    // There the reader presses servers.
+                    // The quorum lab takes its input from clicks on the servers in the ring.
                     page.projection = Projection::Ring;
                 }
                 if room != Room::Explore {
@@ -371,7 +378,7 @@ impl Page {
     }
 }
 
-/// Puts a server on this side, or takes it away.
+/// Inserts `id` into the sorted list, or removes it if it is already present.
 pub fn toggle(side: &mut Vec<ServerId>, id: ServerId) {
     match side.binary_search(&id) {
         Ok(place) => {

@@ -1,6 +1,9 @@
-//! What the reader points at, and what of the other views shows the same: a server
-//! and everything of it, a message with its ends and what it carries, an entry and
-//! whoever has it.
+//! Linked hover highlighting across views.
+//!
+//! Each hoverable element is described by a [`HoverTarget`]: the servers and clients that it
+//! involves, and a range of log indexes. Hovering over one element highlights the related ones in
+//! all views. A server highlights its messages, a message highlights its endpoints and entries, and
+//! an entry highlights its server and the messages that carry it.
 
 use std::fmt;
 use std::str::FromStr;
@@ -10,7 +13,7 @@ use raftworks_sim::{Address, Body, Brief, Flight, Marks, MessageKind, Packet};
 use super::Selection;
 use super::diagram::lane_of;
 
-/// The lane of a server or a client: the servers first, then the clients.
+/// Returns the lane of a server or client. Servers come first, then clients.
 pub(crate) fn lane_of_end(end: Address, servers: usize) -> usize {
     match end {
         Address::Server(id) => lane_of(id),
@@ -18,17 +21,17 @@ pub(crate) fn lane_of_end(end: Address, servers: usize) -> usize {
     }
 }
 
-/// What a part of a view shows: lanes, and entries.
+/// The lanes and log entries that a UI element represents.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Pointed {
-    /// One bit for each lane: the servers first, then the clients.
+    /// Bit set of lanes: servers first, then clients.
     lanes: u64,
-    /// The first and the last index, if it shows entries.
+    /// Inclusive range of log indexes, if the element shows entries.
     entries: Option<(u64, u64)>,
 }
 
 impl Pointed {
-    /// A server, or a client.
+    /// Creates a target for one server or client. Lanes from 64 up yield an empty target.
     pub fn lane(lane: usize) -> Pointed {
         let bit = u32::try_from(lane)
             .ok()
@@ -39,7 +42,7 @@ impl Pointed {
         }
     }
 
-    /// Two ends.
+    /// Creates a target for a link or message between two lanes.
     pub fn between(a: usize, b: usize) -> Pointed {
         Pointed {
             lanes: Pointed::lane(a).lanes | Pointed::lane(b).lanes,
@@ -47,7 +50,7 @@ impl Pointed {
         }
     }
 
-    /// An index, whoever has an entry there.
+    /// Creates a target for a log index on all servers.
     pub fn index(index: u64) -> Pointed {
         Pointed {
             lanes: 0,
@@ -55,7 +58,7 @@ impl Pointed {
         }
     }
 
-    /// These entries of it.
+    /// Returns this target with the entries `first..=last`, or with none if that range is empty.
     #[must_use]
     pub fn with(self, first: u64, last: u64) -> Pointed {
         Pointed {
@@ -64,7 +67,8 @@ impl Pointed {
         }
     }
 
-    /// What is selected, if it is somewhere.
+    /// Creates a target for `selection`, or returns `None` if nothing or the whole cluster is
+    /// selected.
     pub fn selection(selection: Selection, servers: usize) -> Option<Pointed> {
         let lane = |end| lane_of_end(end, servers);
         match selection {
@@ -76,7 +80,7 @@ impl Pointed {
         }
     }
 
-    /// A message on its way.
+    /// Creates a target for an in-flight message and the entries that it carries.
     pub fn flight(flight: &Flight, servers: usize) -> Pointed {
         let message = Selection::Message(flight.id);
         let ends = Pointed::selection(message, servers).unwrap_or_default();
@@ -92,7 +96,8 @@ impl Pointed {
         }
     }
 
-    /// An event: where it happened, and what its message carried.
+    /// Creates a target for the lanes that an event involves and the entries that its message
+    /// carried.
     pub fn event(brief: &Brief) -> Pointed {
         let mut pointed = Pointed {
             lanes: u64::from(brief.concerned()),
@@ -114,8 +119,10 @@ impl Pointed {
         pointed
     }
 
-    /// Whether something lights up when this is pointed at: what it is a part of, and
-    /// what is a part of it; but for a server not each entry of its log.
+    /// Returns whether hovering over `self` highlights `other`.
+    ///
+    /// In general, an element highlights the elements that contain it and those that it contains.
+    /// As an exception, a server does not highlight every entry in its log.
     pub fn lights(self, other: Pointed) -> bool {
         let alone = |it: Pointed| it.lanes.is_power_of_two();
         let lanes = if self.lanes == 0 || other.lanes == 0 {
@@ -134,7 +141,8 @@ impl Pointed {
     }
 }
 
-/// As an attribute: the lanes as a number, and the indexes.
+/// Formats the target as a DOM attribute value: the lane bit set, then the first and last index, if
+/// any.
 impl fmt::Display for Pointed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.lanes.fmt(f)?;
@@ -145,7 +153,7 @@ impl fmt::Display for Pointed {
     }
 }
 
-/// Reads such an attribute.
+/// Parses the attribute value that `Display` writes.
 impl FromStr for Pointed {
     type Err = ();
 
@@ -225,7 +233,7 @@ mod tests {
             Pointed::lane(1),
         ];
         assert_eq!(lit(entry, &dark), [false; 3]);
-        // A whole column is whoever has that entry.
+        // An index highlights the entry at that index on every server.
         let column = [Pointed::lane(1).with(7, 7), Pointed::lane(1)];
         assert_eq!(lit(Pointed::index(7), &column), [true, false]);
     }

@@ -1,9 +1,21 @@
-//! The search for events: a line of conditions, such as `kind:vote-refused
-//! reason:log-behind server:3`.
+//! The event filter language, as in `kind:vote-refused reason:log-behind server:3`.
 //!
-//! A condition is a key with values, and other words are looked for in the sentence of
-//! an event. What can be said from an event's outline is asked first, so that few
-//! events have to be repeated in full. Documented in `docs/event-filter.md`.
+//! A query is a list of conditions that must all hold. A condition is either `key:value,…` or free
+//! text to find in the event's caption, and a leading `-` negates it. The syntax is documented in
+//! `docs/event-filter.md`.
+//!
+//! Matching has two stages. [`Query::may_match`] looks only at an event's summary and rules out
+//! most events. Only the remaining ones need to be replayed for [`Query::matches`].
+//!
+//! ```
+//! use raftworks_view::query::read;
+//!
+//! let query = read("kind:commit server:1..3").unwrap();
+//! assert!(!query.is_empty());
+//!
+//! // There is no such key.
+//! assert_eq!(read("sevrer:3").unwrap_err().part, "sevrer");
+//! ```
 
 mod read;
 
@@ -14,28 +26,28 @@ use crate::i18n::fold_case;
 
 pub use read::{Problem, QueryError, complete, read, value_of, with_value};
 
-/// What a condition is about.
+/// The attribute of an event that a condition tests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Key {
-    /// What happened: a class of events, or a decision.
+    /// The event's class, or a decision made in it.
     Kind,
-    /// Where it happened.
+    /// The server on which the event happened, or one that it affects.
     Server,
-    /// The other end of the message.
+    /// The server at the other end of the message.
     Partner,
-    /// A client that takes part.
+    /// A client involved in the event.
     Client,
-    /// The term afterwards.
+    /// The term after the event.
     Term,
-    /// An entry that it is about.
+    /// The index of a log entry that the event involves.
     Index,
-    /// Why it was decided so, or why a message was lost.
+    /// The reason for a decision or for the loss of a message.
     Reason,
-    /// Why something was refused.
+    /// The reason for a refusal.
     Refusal,
 }
 
-/// All keys, as they are written.
+/// All keys, with their spelling in a query.
 pub const KEYS: [(&str, Key); 8] = [
     ("kind", Key::Kind),
     ("server", Key::Server),
@@ -47,16 +59,17 @@ pub const KEYS: [(&str, Key); 8] = [
     ("refusal", Key::Refusal),
 ];
 
-/// A class of events: any of these marks, messages, or things that happened.
+/// A class of events. An event belongs to it if it has any of the listed marks, message kinds or
+/// tags.
 struct Class {
     name: &'static str,
     marks: u16,
-    /// A bit for each kind of message, and one for heartbeats.
+    /// One bit per message kind, plus one for heartbeats.
     messages: u16,
     whats: u16,
 }
 
-/// Stands for an AppendEntries without entries.
+/// The bit that represents an `AppendEntries` request without entries.
 const HEARTBEAT: u16 = 15;
 
 const fn class(name: &'static str, marks: Marks, messages: u16, whats: &[What]) -> Class {
@@ -75,7 +88,7 @@ const fn class(name: &'static str, marks: Marks, messages: u16, whats: &[What]) 
 
 const NO: Marks = Marks(0);
 
-/// The classes, the weightiest first: an event is told by the first that it is in.
+/// The classes in order of precedence. An event is labeled with the first class that contains it.
 const CLASSES: [Class; 21] = [
     class("violation", Marks::VIOLATION, 0, &[]),
     class("fault", Marks::ACTION, 0, &[]),
@@ -112,18 +125,18 @@ impl Class {
     }
 }
 
-/// The names of the classes.
+/// Returns the names of all event classes.
 pub fn classes() -> impl Iterator<Item = &'static str> {
     CLASSES.iter().map(|class| class.name)
 }
 
-/// The class that tells most about an event.
+/// Returns the name of the most significant class that contains the event.
 pub fn class_of(brief: &Brief) -> &'static str {
     let first = CLASSES.iter().find(|class| class.has(brief));
     first.map_or("", |class| class.name)
 }
 
-/// The names of the decisions, each once.
+/// Returns the distinct names of all decisions.
 pub fn decisions() -> impl Iterator<Item = &'static str> {
     let all = all_decisions();
     let names = all.iter().enumerate();
@@ -132,7 +145,8 @@ pub fn decisions() -> impl Iterator<Item = &'static str> {
         .map(|(_, (name, _))| *name)
 }
 
-/// The reasons: of refusals only, or of everything, and why messages get lost.
+/// Returns the sorted names of the reasons for decisions and message losses, or only those for
+/// refusals.
 pub fn reasons(refusals: bool) -> Vec<&'static str> {
     let decisions = all_decisions().iter();
     let decisions = decisions.filter(|(name, why)| {
@@ -160,7 +174,7 @@ const LOSSES: [LossReason; 10] = [
     LossReason::TooMany,
 ];
 
-/// Decisions of which the outline has a mark.
+/// Decisions that set a mark in the event summary, so that they can be prefiltered.
 const MARKED: [(&str, Marks); 12] = [
     ("vote-refused", Marks::REFUSED),
     ("pre-vote-refused", Marks::REFUSED),
@@ -176,49 +190,50 @@ const MARKED: [(&str, Marks); 12] = [
     ("entries-appended", Marks::APPENDED),
 ];
 
-/// One value of a condition.
+/// One value in a condition.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Value {
-    /// The place of a class.
+    /// An index into `CLASSES`.
     Class(usize),
-    /// A decision, or a reason.
+    /// The name of a decision or a reason.
     Word(&'static str),
-    /// Numbers from and to, both included.
+    /// An inclusive range of numbers.
     Range(u64, u64),
-    /// Words of a sentence, in small letters.
+    /// Case-folded text to find in the caption.
     Text(String),
 }
 
-/// One condition: any of its values.
+/// One condition of a query. It matches if any of its values does.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Condition {
-    /// What it is about; nothing for words of a sentence.
+    /// The attribute to test, or `None` for free text.
     pub key: Option<Key>,
-    /// Whether it must not be so.
+    /// Whether the condition is negated.
     pub not: bool,
     pub values: Vec<Value>,
 }
 
-/// What is looked for.
+/// A parsed event filter.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Query {
     pub(super) conditions: Vec<Condition>,
 }
 
 impl Query {
-    /// Whether everything is looked for.
+    /// Returns whether the query has no conditions, and therefore matches every event.
     pub fn is_empty(&self) -> bool {
         self.conditions.is_empty()
     }
 
-    /// Whether events must be repeated in full to be judged.
+    /// Returns whether matching requires replaying events, because their summaries are not enough.
     pub fn needs_events(&self) -> bool {
         self.conditions
             .iter()
             .any(|condition| !condition.is_plain())
     }
 
-    /// Whether an event can be meant, by its outline. `servers` is how many there are.
+    /// Returns whether an event can match, judging by its summary alone. `servers` is the number of
+    /// servers in the run.
     pub fn may_be(&self, brief: &Brief, servers: usize) -> bool {
         self.conditions.iter().all(|condition| {
             let any = |brief: &Brief| {
@@ -233,11 +248,12 @@ impl Query {
         })
     }
 
-    /// Whether an event is meant that may be; `sentence` says it in words.
+    /// Returns whether an event that passed [`Self::may_match`] matches the remaining conditions.
+    /// `sentence` is called for the caption only if the query has free text.
     pub fn is(&self, event: &Event, brief: &Brief, sentence: impl FnOnce() -> String) -> bool {
         let full = || self.conditions.iter().filter(|it| !it.is_plain());
         let facts = |not: bool| full().filter(move |it| it.not == not && it.is_of_facts());
-        // What is said of a decision is said of the same one.
+        // All positive `kind`, `reason` and `refusal` conditions must match the same decision.
         if !facts_of(event).any(|fact| facts(false).all(|it| it.holds(fact, brief)))
             || facts_of(event).any(|fact| facts(true).any(|it| it.holds(fact, brief)))
         {
@@ -265,10 +281,11 @@ impl Query {
     }
 }
 
-/// A decision and its reason, or a loss and its.
+/// The name and reason of a decision or a message loss.
 type Fact = (&'static str, &'static str);
 
-/// The facts of an event; the last one says nothing, for events that have no other.
+/// Returns the decisions made in an event, followed by its message loss or an empty placeholder.
+/// The result is therefore never empty.
 fn facts_of(event: &Event) -> impl Iterator<Item = Fact> + '_ {
     let last = match &event.kind {
         EventKind::Lost { reason, .. } => ("lost", reason.word()),
@@ -279,7 +296,7 @@ fn facts_of(event: &Event) -> impl Iterator<Item = Fact> + '_ {
 }
 
 impl Condition {
-    /// Whether the outline is enough.
+    /// Returns whether the event summary is enough to evaluate this condition.
     fn is_plain(&self) -> bool {
         let words = self
             .values
@@ -292,7 +309,7 @@ impl Condition {
         matches!(self.key, Some(Key::Kind | Key::Reason | Key::Refusal))
     }
 
-    /// Whether a decision, or the class of its event, is one of those that are meant.
+    /// Returns whether any of the values matches the decision or the event's class.
     fn holds(&self, (name, why): Fact, brief: &Brief) -> bool {
         self.values.iter().any(|value| match (self.key, value) {
             (_, Value::Class(place)) => CLASSES[*place].has(brief),
@@ -337,7 +354,7 @@ impl Condition {
     }
 }
 
-/// Whether an event is about an entry with one of these indices.
+/// Returns whether the event involves a log entry whose index is in the range `value`.
 fn is_about(event: &Event, value: &Value) -> bool {
     let &Value::Range(from, to) = value else {
         return false;

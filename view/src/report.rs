@@ -1,4 +1,5 @@
-//! After something was done to the cluster: how it got over it.
+//! Reports how the cluster recovered from the user's last fault or administrative action: write
+//! downtime, catch-up time, worst latency and whether the replicas agree.
 
 use std::cell::RefCell;
 
@@ -10,25 +11,26 @@ use crate::inspector::{About, Field};
 use crate::t;
 use crate::words::event_sentence;
 
-/// Reports on the last thing that the reader did to the cluster. It goes on where it was, so
-/// that it can be asked as often as one likes.
+/// Cached state for [`action_report`]. Measurement resumes where it left off, so repeated calls are
+/// cheap.
 #[derive(Default)]
 pub struct Reporter(RefCell<Option<Watched>>);
 
-/// What is known of it.
+/// The action whose effects are being measured.
 struct Watched {
     seed: u64,
-    /// Everything that was done, up to this.
+    /// The run's actions up to and including the measured one.
     done: Vec<RunAction>,
-    /// How many actions the run has that is watched.
+    /// Total number of actions in the run when measurement began.
     known: usize,
     title: String,
     aftermath: Aftermath,
-    /// What came of it, and when that was known.
+    /// The position at which recovery was seen to be complete, and the finished report.
     over: Option<(u64, About)>,
 }
 
-/// What came of the last thing that the reader did to the cluster, as soon as it is over.
+/// Returns the report on the user's last action before the playhead, or `None` until the cluster
+/// has recovered from it. Client requests do not count as actions here.
 pub fn report(reporter: &Reporter, run: &Run) -> Option<About> {
     let (moment, actions) = (run.moment(), run.actions());
     let is_operation = |it: &RunAction| {
@@ -37,7 +39,7 @@ pub fn report(reporter: &Reporter, run: &Run) -> Option<About> {
     let last = actions.iter().rposition(is_operation)?;
     let done = actions.get(..=last)?;
     let mut watched = reporter.0.borrow_mut();
-    // What was done later belongs to it, too, until it is over.
+    // Later actions affect an unfinished measurement, so they restart it.
     let is_same = |it: &Watched| {
         let goes_on = it.over.is_some() || it.known == actions.len();
         it.seed == run.seed() && it.done == done && goes_on
@@ -55,7 +57,7 @@ pub fn report(reporter: &Reporter, run: &Run) -> Option<About> {
 }
 
 fn watch(run: &Run, done: &[RunAction]) -> Option<Watched> {
-    // Several at once are one.
+    // Actions with the same timestamp count as one.
     let last = done.last()?;
     let is_one = |it: &&RunAction| it.time == last.time && it.action != Action::TakeOver;
     let told = done.iter().filter(is_one).filter_map(|it| {
@@ -72,9 +74,9 @@ fn watch(run: &Run, done: &[RunAction]) -> Option<Watched> {
         );
         Some((is_skipped, event_sentence(event).text, aftermath))
     });
-    // The first that changed something names them.
+    // The first action that was not skipped provides the title.
     let (_, said, aftermath) = told.min_by_key(|(is_skipped, ..)| *is_skipped)?;
-    // What that did to a server is known by now.
+    // Drop the part of the caption that describes the immediate effect.
     let title = said.split(':').next().unwrap_or_default();
     Some(Watched {
         seed: run.seed(),
@@ -152,7 +154,7 @@ mod tests {
         run.seek_time(Time(1_050_000));
         assert_eq!(report(&run), None, "it is not known yet");
         run.seek_time(Time(3_000_000));
-        // Whoever writes then does nothing to the cluster.
+        // A client write does not start a new report.
         run.act(Time(3_000_000), parse_action("write x=1").unwrap());
         run.seek_time(Time(4_000_000));
         assert_eq!(report(&run), Some(told));

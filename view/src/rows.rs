@@ -1,36 +1,39 @@
-//! A list of any length of which only the rows in sight exist.
+//! Scroll arithmetic for a virtualized list, which renders only its visible rows.
+//!
+//! Browsers limit the height of an element. For lists that would exceed the limit, the scrollable
+//! height is capped and scroll offsets map proportionally to rows.
 
-/// The largest height that browsers draw rightly, with room to spare.
+/// Maximum scrollable height, safely below the limits of browsers.
 const MOST_PX: f64 = 4_000_000.0;
 
-/// A list that is scrolled.
+/// The dimensions of a virtualized list with rows of equal height.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Rows {
-    /// How many rows there are.
+    /// Total number of rows.
     pub total: u64,
-    /// How many fit, the last one perhaps in part.
+    /// Number of rows in the viewport, including a last row that may be only partly visible.
     pub count: u64,
-    /// The height of a row.
+    /// Height of a row, in pixels.
     pub row_px: f64,
 }
 
 impl Rows {
-    /// The height of everything, as the scroll bar shows it.
+    /// Returns the scrollable height, in pixels.
     pub fn height_px(self) -> f64 {
         (self.total as f64 * self.row_px).min(MOST_PX)
     }
 
-    /// Whether the scroll bar is finer than rows.
+    /// Returns whether the list is short enough to scroll without scaling.
     fn is_exact(self) -> bool {
         self.total as f64 * self.row_px <= MOST_PX
     }
 
-    /// The last row that can be the first one shown.
+    /// Returns the first visible row when the list is scrolled to the end.
     pub fn last_first(self) -> u64 {
         (self.total + 1).saturating_sub(self.count)
     }
 
-    /// The first row shown at this place of the scroll bar.
+    /// Returns the first visible row at the scroll offset `top_px`.
     pub fn first_at(self, top_px: f64) -> u64 {
         let rows = if self.is_exact() {
             top_px / self.row_px
@@ -41,7 +44,7 @@ impl Rows {
         (rows.round().max(0.0) as u64).min(self.last_first())
     }
 
-    /// The place of the scroll bar for this first row.
+    /// Returns the scroll offset, in pixels, at which `first` is the first visible row.
     pub fn top_of(self, first: u64) -> f64 {
         if self.is_exact() {
             return first as f64 * self.row_px;
@@ -50,13 +53,14 @@ impl Rows {
         first as f64 / self.last_first().max(1) as f64 * most
     }
 
-    /// The first row that keeps this one in sight, in the middle.
+    /// Returns the first visible row that centres `row` in the viewport.
     pub fn around(self, row: u64) -> u64 {
         let above = self.count.saturating_sub(2) / 2;
         row.saturating_sub(above).min(self.last_first())
     }
 
-    /// The first row that shows this one and moves as little as can be.
+    /// Returns the first visible row after scrolling from `first` just far enough to show all of
+    /// `row`.
     pub fn reveal(self, first: u64, row: u64) -> u64 {
         let whole = self.count.saturating_sub(1).max(1);
         first.clamp((row + 1).saturating_sub(whole), row)

@@ -1,4 +1,5 @@
-//! The rules of Raft, each on or off, and whether this run is still one of Raft.
+//! View model of the Raft rules that the user can disable, and the badge that marks a run with
+//! disabled rules.
 
 mod examples;
 
@@ -9,18 +10,19 @@ use raftworks_sim::{Rule, World};
 use crate::scenarios::{chapters, shown_rule};
 use crate::words::{self, RuleText};
 
-/// A rule.
+/// A rule and its current state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RuleView {
-    /// Which one.
+    /// The rule.
     pub rule: Rule,
-    /// Whether it holds.
+    /// Whether the rule is enabled.
     pub on: bool,
-    /// What it asks for.
+    /// The localized description of the rule.
     pub text: RuleText,
 }
 
-/// All rules, in groups with headings: first those that a chapter shows, to begin with.
+/// Returns all rules, grouped under headings. The first group holds the rules that the tutorial
+/// demonstrates.
 pub fn rules(world: &World) -> Vec<(&'static str, Vec<RuleView>)> {
     let kept = world.settings().options.rules;
     let view = |rule: Rule| RuleView {
@@ -43,7 +45,8 @@ pub fn rules(world: &World) -> Vec<(&'static str, Vec<RuleView>)> {
     groups
 }
 
-/// The mark of a run that is not one of Raft.
+/// Returns the badge text for a run in which a rule is or was disabled, or `None` for unmodified
+/// Raft.
 pub fn modified(world: &World) -> Option<String> {
     words::modified(&world.rules_off(), &world.modified())
 }

@@ -7,12 +7,12 @@ use raftworks_sim::Rule;
 use crate::command::Kind;
 use crate::i18n;
 
-/// A scenario file.
+/// A built-in scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ScenarioFile {
-    /// Its name in links: the file's name without its ending.
+    /// Identifier used in links.
     pub key: &'static str,
-    /// What it is about.
+    /// The category under which the scenario is listed.
     pub shelf: Shelf,
     /// File name, without folder and extension.
     file: &'static str,
@@ -75,24 +75,24 @@ scenarios! {
         "quorum-gone";
 }
 
-/// What scenarios that belong together are about.
+/// A section of the list of built-in scenarios.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Shelf {
-    /// The chapters, in their order.
+    /// The chapters of the course, in order.
     Course,
-    /// Who leads, and how that comes about.
+    /// Leader election.
     Elections,
-    /// What is written, and what is committed.
+    /// Log replication and commitment.
     Logs,
-    /// Who takes part.
+    /// Membership changes and quorums.
     Members,
-    /// What clients are told.
+    /// Client reads and their consistency.
     Clients,
-    /// What goes wrong.
+    /// Network and disk faults.
     Faults,
 }
 
-/// All of them, in the order of the contents.
+/// All categories, in the order of the table of contents.
 pub const SHELVES: [Shelf; 6] = [
     Shelf::Course,
     Shelf::Elections,
@@ -102,23 +102,23 @@ pub const SHELVES: [Shelf; 6] = [
     Shelf::Faults,
 ];
 
-/// The scenarios on a shelf.
+/// Iterates over the scenarios in a category.
 pub fn on_shelf(shelf: Shelf) -> impl Iterator<Item = &'static ScenarioFile> {
     LIST.iter().filter(move |file| file.shelf == shelf)
 }
 
-/// How many chapters there are.
+/// Returns the number of chapters in the course.
 pub fn chapters() -> usize {
     on_shelf(Shelf::Course).count()
 }
 
-/// Which chapter a scenario is, from 1.
+/// Returns a scenario's one-based chapter number, or `None` if it is not part of the course.
 pub fn chapter(key: &str) -> Option<usize> {
     let place = on_shelf(Shelf::Course).position(|file| file.key == key);
     place.map(|place| place + 1)
 }
 
-/// The rule of Raft that each chapter shows.
+/// The Raft rule that each chapter teaches.
 const SHOWN: [RaftRule; 10] = [
     RaftRule::TimerAfterAppend,
     RaftRule::OneVote,
@@ -132,12 +132,12 @@ const SHOWN: [RaftRule; 10] = [
     RaftRule::ConfirmReads,
 ];
 
-/// The rule that this chapter shows: without it, what it tells goes wrong.
+/// Returns the rule that a chapter teaches. Chapters are numbered from 1.
 pub fn shown_rule(chapter: usize) -> Option<Rule> {
     SHOWN.get(chapter.checked_sub(1)?).copied().map(Rule::Raft)
 }
 
-/// A rule without which one would see what this scenario is about.
+/// Returns a rule whose absence causes symptoms similar to those in this example scenario.
 pub fn related_rule(key: &str) -> Option<Rule> {
     Rule::find(match key {
         "wiped-disk" => "vote-after-write",
@@ -148,13 +148,13 @@ pub fn related_rule(key: &str) -> Option<Rule> {
     })
 }
 
-/// The chapter with this number, from 1.
+/// Returns the scenario for a one-based chapter number.
 pub fn chapter_file(number: usize) -> Option<&'static ScenarioFile> {
     on_shelf(Shelf::Course).nth(number.checked_sub(1)?)
 }
 
 impl ScenarioFile {
-    /// What it is for.
+    /// Returns the category under which the command palette lists this scenario.
     pub fn kind(&self) -> Kind {
         match self.shelf {
             Shelf::Course => Kind::Learn,
@@ -186,7 +186,7 @@ impl ScenarioFile {
     }
 }
 
-/// The scenario of this name.
+/// Looks up a built-in scenario by its key.
 pub fn find(key: &str) -> Option<&'static ScenarioFile> {
     LIST.iter().find(|file| file.key == key)
 }

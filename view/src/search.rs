@@ -1,26 +1,29 @@
-//! Looks for events, a slice at a time: most are judged by their outline, the others
-//! are repeated in full.
+//! Incremental search for events in a run.
+//!
+//! Most events can be accepted or rejected from their summary in the event index. The rest are
+//! replayed to recover the full event. The search runs in slices with a work budget, so that it
+//! does not block the UI.
 
 use raftworks_sim::{Run, Walk};
 
 use super::query::Query;
 use crate::words;
 
-/// What it costs to repeat an event, where looking at an outline costs one.
+/// Cost of replaying one event, relative to checking one summary.
 const STEP_COST: u64 = 60;
 
-/// A search through a run, and what it has found so far.
+/// A search in progress, with the matches found so far.
 #[derive(Clone, Debug)]
 pub struct Scan {
     query: Query,
     walk: Option<Walk>,
-    /// Events before this one are judged.
+    /// Index of the next event to check.
     at: u64,
     matches: Vec<u32>,
 }
 
 impl Scan {
-    /// A search that has not begun.
+    /// Creates a search that starts at the first event.
     pub fn new(query: Query) -> Scan {
         Scan {
             query,
@@ -30,27 +33,31 @@ impl Scan {
         }
     }
 
-    /// What is looked for.
+    /// Returns the query.
     pub fn query(&self) -> &Query {
         &self.query
     }
 
-    /// The events that were found, in order.
+    /// Returns the indexes of the matching events found so far, in ascending order.
     pub fn matches(&self) -> &[u32] {
         &self.matches
     }
 
-    /// How many events are judged.
+    /// Returns the number of events checked so far.
     pub fn judged(&self) -> u64 {
         self.at
     }
 
-    /// The run was changed: starts over.
+    /// Discards all progress. Call this when the run's history changes.
     pub fn start_over(&mut self) {
         *self = Scan::new(std::mem::take(&mut self.query));
     }
 
-    /// Goes on with so much work. Says whether everything so far is judged.
+    /// Continues the search until `budget` is spent, and returns whether all simulated events have
+    /// been checked.
+    ///
+    /// Checking a summary costs one unit; replaying an event costs considerably more. The playhead
+    /// of `run` does not move.
     pub fn advance(&mut self, run: &Run, mut work: u64) -> bool {
         let Some(outline) = run.outline() else {
             return true;
@@ -85,14 +92,14 @@ impl Scan {
         true
     }
 
-    /// The last match before this event, among those found.
+    /// Returns the last match found so far that precedes event `number`.
     pub fn before(&self, number: u64) -> Option<u64> {
         let place = self.matches.partition_point(|&it| u64::from(it) < number);
         let found = self.matches.get(place.checked_sub(1)?);
         found.map(|&number| number.into())
     }
 
-    /// The first match at or after this event, among those found.
+    /// Returns the first match found so far at or after event `number`.
     pub fn after(&self, number: u64) -> Option<u64> {
         let place = self.matches.partition_point(|&it| u64::from(it) < number);
         self.matches.get(place).map(|&number| number.into())
@@ -108,7 +115,7 @@ mod tests {
     #[test]
     fn a_search_takes_slices_and_goes_on_with_the_run() {
         let mut run = run_of("servers 3\nclient pause 5ms\n", 0);
-        // Several checkpoints.
+        // Long enough to span several checkpoints.
         run.seek(6_000);
         let query = || read("kind:commit-advanced reason:majority index:>10").unwrap();
         let mut whole = Scan::new(query());
@@ -122,17 +129,17 @@ mod tests {
         assert!(slices > 5, "{slices}");
         assert_eq!(sliced.matches(), whole.matches());
         assert!(sliced.matches().len() > 50);
-        // Each event is found from its neighbours, both ways.
+        // Matches can be navigated in both directions.
         let first = u64::from(sliced.matches()[0]);
         assert_eq!(sliced.after(0), Some(first));
         assert_eq!(sliced.before(first), None);
         assert_eq!(sliced.before(first + 1), Some(first));
         assert_eq!(sliced.after(run.frontier()), None);
-        // Time goes on: so does the search.
+        // The search continues as the run grows.
         let before = sliced.matches().len();
         run.seek(run.frontier() + 500);
         assert!(sliced.advance(&run, u64::MAX) && sliced.matches().len() > before);
-        // And it leaves the playhead alone.
+        // Searching does not move the playhead.
         run.seek(10);
         sliced.start_over();
         assert!(sliced.matches().is_empty());

@@ -1,4 +1,5 @@
-//! Who takes part, and whether the timers can work.
+//! View model of the cluster's membership, and a check for timer settings that make elections
+//! unstable.
 
 use raftworks_sim::scenario::parse_action;
 use raftworks_sim::{
@@ -8,21 +9,21 @@ use raftworks_sim::{
 
 use crate::words;
 
-/// What a server is in a configuration.
+/// A server's role in a configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Part {
-    /// It votes and keeps everything.
+    /// Votes and stores the full log.
     Voter,
-    /// It votes and keeps no commands.
+    /// Votes, but stores entries without their commands.
     Witness,
-    /// It receives the log without a vote.
+    /// Receives the log but does not vote.
     Learner,
-    /// It takes no part.
+    /// Is not in the configuration.
     Outside,
 }
 
 impl Part {
-    /// The class that draws it.
+    /// Returns the CSS class for this role.
     pub fn class(self) -> &'static str {
         match self {
             Part::Voter => "voter",
@@ -33,10 +34,10 @@ impl Part {
     }
 }
 
-/// All parts that there are.
+/// All membership roles.
 pub const PARTS: [Part; 4] = [Part::Voter, Part::Witness, Part::Learner, Part::Outside];
 
-/// What this server is.
+/// Returns the role of server `id` in `configuration`.
 pub fn part(configuration: &Configuration, id: ServerId) -> Part {
     if configuration.is_witness(id) {
         Part::Witness
@@ -49,8 +50,8 @@ pub fn part(configuration: &Configuration, id: ServerId) -> Part {
     }
 }
 
-/// The configuration that governs: the leader's, or that of the server that is
-/// furthest.
+/// Returns the leader's configuration or, if there is no leader, that of the server with the most
+/// advanced log.
 pub fn governing(world: &World) -> Option<&Configuration> {
     let leader = world.leader().and_then(|id| world.host(id));
     let furthest = || {
@@ -62,29 +63,30 @@ pub fn governing(world: &World) -> Option<&Configuration> {
     Some(host.node().configuration())
 }
 
-/// Whether the leader does not count this server any more.
+/// Returns whether the leader has stopped counting server `id` because it lost acknowledged
+/// entries.
 pub fn regressed(world: &World, id: ServerId) -> bool {
     let leader = world.leader().and_then(|leader| world.host(leader));
     let progress = leader.and_then(|leader| leader.node().follower(id));
     progress.is_some_and(|progress| progress.mode == Mode::Regressed)
 }
 
-/// Who takes part.
+/// The cluster's current membership.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct MembersView {
-    /// Each server, and what it is to be once a joint configuration has ended.
+    /// Each server's role. During joint consensus, this is its role in the new configuration.
     pub parts: Vec<(ServerId, Part)>,
-    /// The voters that still count until then.
+    /// The voters of the old configuration during joint consensus. Empty otherwise.
     pub outgoing: Vec<ServerId>,
-    /// How many elect and commit.
+    /// The election and commit quorum sizes.
     pub quorums: Quorums,
-    /// Whether these are majorities.
+    /// Whether both quorums are simple majorities.
     pub majority: bool,
-    /// Who can be asked for a change.
+    /// The leader, to which membership changes are submitted.
     pub leader: Option<ServerId>,
 }
 
-/// Who takes part, now.
+/// Returns the cluster's current membership.
 pub fn members(world: &World) -> MembersView {
     let configuration = governing(world);
     let members = configuration.and_then(Configuration::members);
@@ -108,8 +110,12 @@ pub fn members(world: &World) -> MembersView {
     }
 }
 
-/// The members that the reader chose, or why they cannot be. The quorums are as they were
-/// typed; without any, majorities decide.
+/// Builds a configuration from the roles that the user chose and the quorum sizes as typed. If both
+/// sizes are empty, majorities are used.
+///
+/// # Errors
+///
+/// Returns a localized message if the sizes do not parse or the configuration is invalid.
 pub fn chosen_members(
     parts: &[(ServerId, Part)],
     (election, commit): (&str, &str),
@@ -142,7 +148,7 @@ pub fn chosen_members(
     }
 }
 
-/// What the reader should know about the timers: whether elections can succeed.
+/// Returns a warning if the timer settings are likely to cause repeated elections.
 pub fn timer_warning(world: &World) -> Option<Warning> {
     let cluster = world.settings();
     let shortest = cluster.election_timeout.min_us;
@@ -161,16 +167,16 @@ pub fn timer_warning(world: &World) -> Option<Warning> {
     })
 }
 
-/// Why elections may follow one another.
+/// A reason why the timer settings may cause repeated elections.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Warning {
-    /// One lost heartbeat is enough.
+    /// The heartbeat interval is so long that a single lost heartbeat can trigger an election.
     Heartbeat,
-    /// Votes arrive too late.
+    /// The round-trip time is so long that votes may arrive after the election timeout.
     RoundTrip {
-        /// The longest way of a request, its disk write and the reply.
+        /// The longest round trip, including a disk write on each side.
         round_trip_us: u64,
-        /// The shortest election timeout.
+        /// The minimum election timeout.
         shortest_us: u64,
     },
 }

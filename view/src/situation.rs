@@ -1,9 +1,8 @@
-//! What is going on in the cluster, in one calm sentence, and what would help.
+//! Summarizes the cluster's status in a sentence or two, and suggests actions that would repair it.
 //!
-//! This file decides which sentence is true and matters most; `cluster` knows who is
-//! missing, `request` what a client waits for, and the words are in `words::situations`.
-//! None of it depends on what happened before, so that it is asked as often as one likes,
-//! and says the same until something means something else.
+//! The summary distinguishes three cases: a leader can commit, an election can succeed, or the
+//! cluster is unavailable. Within each case it reports the most important fact. It depends only on
+//! the current state, so it can be recomputed at any time.
 
 mod cluster;
 mod request;
@@ -22,18 +21,18 @@ use crate::words::situations::{
 use cluster::Cluster;
 pub use request::what;
 
-/// What is going on in the cluster, in one calm sentence, and what would help.
+/// A plain-language summary of the cluster's status.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Situation {
-    /// The sentence, or two very short ones.
+    /// The main statement, in one sentence or two short ones.
     pub headline: String,
-    /// What that means.
+    /// Further explanation.
     pub more: String,
-    /// What would help, each as a label for a button and what it does; the best first.
+    /// Suggested repairs as button labels and actions, best first.
     pub help: Vec<(String, Action)>,
-    /// The servers that it is about.
+    /// The servers that the summary refers to.
     pub about: Vec<ServerId>,
-    /// Whether what clients write is committed, and nobody waits in vain.
+    /// Whether writes are being committed and no client request is stalled.
     pub serves: bool,
 }
 
@@ -57,7 +56,7 @@ impl Situation {
     }
 }
 
-/// What is going on at the run's playhead.
+/// Returns the cluster's status at the playhead.
 pub fn situation(run: &Run) -> Situation {
     let Some(cluster) = Cluster::of(run.world()) else {
         return Situation::default();
@@ -71,14 +70,15 @@ pub fn situation(run: &Run) -> Situation {
             })
         }
         Standing::Electable(_) if !cluster.leads() => leaderless(&cluster),
-        // Whether a leader without a majority commits is what most rules are about.
+        // A disabled rule may let a leader commit without a majority, so report the rule instead of
+        // claiming that nothing commits.
         _ => without_rules(cluster.world)
             .filter(|_| cluster.leads())
             .unwrap_or_else(|| stuck(&cluster)),
     }
 }
 
-/// A leader commits what clients write.
+/// Describes a cluster whose leader can commit.
 fn served(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
     let restless = cluster.restless();
     let elections = disturbance(cluster.world, &restless);
@@ -107,7 +107,7 @@ fn served(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
         .unwrap_or_else(|| well(cluster, leader))
 }
 
-/// What is good about those that are left.
+/// Returns the text stating that the remaining voters form a quorum.
 fn left(cluster: &Cluster<'_>) -> &'static str {
     if cluster.has_majorities() {
         t!("status-majority-left")
@@ -116,7 +116,7 @@ fn left(cluster: &Cluster<'_>) -> &'static str {
     }
 }
 
-/// Nothing is wrong.
+/// Describes a cluster in which every member is reachable.
 fn well(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
     if let Some(violation) = cluster.world.violations().first() {
         let violated = t!(
@@ -160,7 +160,7 @@ fn well(cluster: &Cluster<'_>, leader: ServerId) -> Situation {
     Situation::new(t!("status-healthy", leader), &more, vec![leader])
 }
 
-/// How many more may fail.
+/// Describes how many more failures the cluster can tolerate.
 fn spare(cluster: &Cluster<'_>) -> String {
     let quorums = cluster.quorums();
     if cluster.configuration().is_joint() {
@@ -178,7 +178,7 @@ fn spare(cluster: &Cluster<'_>) -> String {
     }
 }
 
-/// Nobody leads, but somebody will.
+/// Describes a cluster that has no working leader but can elect one.
 fn leaderless(cluster: &Cluster<'_>) -> Situation {
     if let Some((leader, trouble)) = cluster.unnoticed() {
         let headline = format!("{} {}", leader_trouble(trouble), t!("status-unnoticed"));
@@ -235,8 +235,8 @@ fn leaderless(cluster: &Cluster<'_>) -> Situation {
     Situation::new(headline, &[wins, who_wins, in_vain], winners).with(help)
 }
 
-/// Those who could win still hear a leader that commits nothing, and nobody else is listened
-/// to: no election comes.
+/// Describes the case in which no election starts: the servers that could win still hear from a
+/// leader that cannot commit, and pre-vote or stickiness blocks all other candidates.
 fn nobody_asks(cluster: &Cluster<'_>, winners: &[ServerId]) -> Option<Situation> {
     let leaders = cluster.leads_in_vain();
     let hears = |id: &ServerId| {
@@ -260,7 +260,7 @@ fn nobody_asks(cluster: &Cluster<'_>, winners: &[ServerId]) -> Option<Situation>
     Some(Situation::new(headline, &more, leaders).with(cluster.outlook.remedies()))
 }
 
-/// Nothing can be committed, and that will stay so.
+/// Describes a cluster that cannot commit until something is repaired.
 fn stuck(cluster: &Cluster<'_>) -> Situation {
     let own = cluster.trouble(cluster.center.id());
     let unheard = cluster.leads() && cluster.left() == 1;
@@ -269,7 +269,7 @@ fn stuck(cluster: &Cluster<'_>) -> Situation {
             .out
             .iter()
             .all(|(_, trouble)| *trouble == Trouble::Mute);
-    // What is wrong with the leader says more than that the others are missing.
+    // A problem with the leader is more informative than a list of unreachable followers.
     let of_leader = if unheard && cluster.voters.len() > 1 {
         Some(Trouble::Mute)
     } else {
@@ -298,7 +298,7 @@ fn stuck(cluster: &Cluster<'_>) -> Situation {
     Situation::new(headline, &more, ids(&cluster.out)).with(cluster.outlook.remedies())
 }
 
-/// What it would take to lead, or to commit.
+/// Describes what the cluster lacks to elect a leader or to commit.
 fn lacks(cluster: &Cluster<'_>, of_leader: Option<Trouble>) -> String {
     let quorums = cluster.quorums();
     let all = number(cluster.voters.len());
@@ -323,7 +323,7 @@ fn lacks(cluster: &Cluster<'_>, of_leader: Option<Trouble>) -> String {
     }
 }
 
-/// Who is missing, and what that means.
+/// Describes which voters are unavailable, followed by `implication`.
 fn missing(cluster: &Cluster<'_>, means: &str) -> String {
     let Some(&(first, kind)) = cluster.out.first() else {
         return means.to_owned();
@@ -340,7 +340,7 @@ fn missing(cluster: &Cluster<'_>, means: &str) -> String {
     format!("{missing} {means}")
 }
 
-/// What servers do that hear no leader, and are heard.
+/// Describes the effect of servers that do not hear from the leader but can still request votes.
 fn disturbance(world: &World, restless: &[ServerId]) -> String {
     match restless {
         [] => String::new(),
@@ -349,19 +349,20 @@ fn disturbance(world: &World, restless: &[ServerId]) -> String {
     }
 }
 
-/// Whether servers that hear a leader refuse to vote.
+/// Returns whether every server has pre-vote or leader stickiness enabled, and so refuses to vote
+/// while it hears from a leader.
 fn is_protected(world: &World) -> bool {
     let mut configs = world.hosts().iter().map(|host| host.node().config());
     configs.all(|config| config.pre_vote || config.leader_stickiness)
 }
 
-/// Whether a leader steps down that hears from no quorum.
+/// Returns whether `leader` has `CheckQuorum` enabled.
 fn checks_quorum(world: &World, leader: ServerId) -> bool {
     let host = world.host(leader);
     host.is_some_and(|host| host.node().config().check_quorum)
 }
 
-/// Leaders on the wrong side of a cut.
+/// Describes any stale leaders, such as one on the minority side of a partition.
 fn in_vain(cluster: &Cluster<'_>) -> String {
     match &cluster.leads_in_vain()[..] {
         [] => String::new(),
@@ -369,7 +370,7 @@ fn in_vain(cluster: &Cluster<'_>) -> String {
     }
 }
 
-/// A rule is off: whatever else is true, this is not Raft.
+/// Describes a cluster with disabled rules, or returns `None` if all are enabled.
 fn without_rules(world: &World) -> Option<Situation> {
     let off = world.rules_off();
     let rule = *off.first()?;
@@ -384,7 +385,7 @@ fn without_rules(world: &World) -> Option<Situation> {
     Some(Situation::new(headline, &more, Vec::new()).with(on.take(1)))
 }
 
-/// The members change by joint consensus (§6).
+/// Describes a membership change in joint consensus (§6), if one is in progress.
 fn changing(cluster: &Cluster<'_>) -> Option<Situation> {
     let configuration = cluster.configuration();
     let outgoing = configuration.outgoing()?;
@@ -415,7 +416,7 @@ fn both_needed(cluster: &Cluster<'_>) -> String {
     t!("status-both-needed", old, new)
 }
 
-/// Only servers without a vote are missing.
+/// Describes the unreachable learners, if there are any.
 fn learners_missing(cluster: &Cluster<'_>, leader: ServerId) -> Option<Situation> {
     let learners = cluster.members()?.learners().iter().copied();
     let missing = learners.filter(|&id| cluster.trouble(id).is_some());

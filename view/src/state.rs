@@ -1,4 +1,5 @@
-//! The values that each server has, what clients were told, and what servers know of each other.
+//! View model of the state panel, which compares the servers' key-value stores, client sessions,
+//! replication progress and failure detection.
 
 mod known;
 
@@ -9,71 +10,72 @@ use raftworks_sim::{ClientId, Host, Index, Run, ServerId, World};
 use crate::logs::role_of;
 use crate::words;
 
-/// The most keys that are shown.
+/// Maximum number of keys to show.
 const MOST_KEYS: usize = 100;
-/// How many entries of a log are looked at for what is not applied yet.
+/// How many entries at the end of a log are scanned for unapplied writes.
 const MOST_PENDING: u64 = 500;
 
-/// A server, as the head of its line.
+/// The heading for one server in the state tables.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ServerView {
-    /// The server.
+    /// The server's id.
     pub id: ServerId,
-    /// What it is, where that is worth a word.
+    /// Short label for the server's role. Empty for a follower.
     pub role: &'static str,
-    /// Whether it runs.
+    /// Whether the server is up.
     pub up: bool,
 }
 
-/// A write that a server has in its log, and has not applied.
+/// A write that is in a server's log but has not been applied.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PendingView {
-    /// What it will do.
+    /// Description of the write.
     pub text: String,
-    /// The entry.
+    /// The entry's log index.
     pub index: u64,
-    /// Whether the server knows that it is committed.
+    /// Whether the server knows that the entry is committed.
     pub committed: bool,
 }
 
-/// A key on one server.
+/// The value of one row on one server.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct CellView {
-    /// Its value, if it has one.
+    /// The formatted value, if the server has one.
     pub value: Option<String>,
-    /// Whether the server that applied most has another one.
+    /// Whether the value differs from that on the running server with the highest `lastApplied`.
+    /// Always false for a server that is down.
     pub differs: bool,
-    /// The last write that is still to be applied.
+    /// The last unapplied write to this key.
     pub pending: Option<PendingView>,
 }
 
-/// A key, or a client.
+/// One key, client or statistic across all servers.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RowView {
-    /// The key, or the client.
+    /// The row's label.
     pub name: String,
-    /// On each server.
+    /// One cell per server.
     pub cells: Vec<CellView>,
 }
 
-/// The state of all servers.
+/// The contents of the state panel.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct StateView {
-    /// The servers.
+    /// The server headings.
     pub servers: Vec<ServerView>,
-    /// The keys.
+    /// One row per key in the key-value store.
     pub keys: Vec<RowView>,
-    /// How many more keys there are.
+    /// Number of further keys that are not shown.
     pub more: usize,
-    /// The last command of each client that was applied, and what it was told.
+    /// One row per client session, with its last applied command and the result.
     pub sessions: Vec<RowView>,
-    /// How far the leader has come with each follower.
+    /// The leader's replication progress for each follower.
     pub followers: Vec<RowView>,
-    /// Who took a leader for failed.
+    /// Statistics on which servers suspected the leader of having failed.
     pub detection: Vec<RowView>,
 }
 
-/// The state of all servers at this moment.
+/// Returns the state of all servers at the playhead.
 pub fn state(run: &Run) -> StateView {
     let (world, hosts) = (run.world(), run.world().hosts());
     let first = hosts
@@ -87,7 +89,7 @@ pub fn state(run: &Run) -> StateView {
         names.extend(pending.keys().map(String::as_str));
     }
     let mut names: Vec<&str> = names.into_iter().collect();
-    // x2 comes before x10.
+    // Sort by length first, so that `x2` comes before `x10`.
     names.sort_by_key(|name| (name.len(), *name));
     let more = names.len().saturating_sub(MOST_KEYS);
     let keys = names.iter().take(MOST_KEYS).map(|name| RowView {
@@ -135,7 +137,7 @@ fn row(
     cells.collect()
 }
 
-/// The last write to each key that a server has not applied.
+/// Returns the last unapplied write to each key in the server's log.
 fn pending_of(host: &Host) -> BTreeMap<String, PendingView> {
     let server = host.node();
     let log = server.log();
@@ -204,7 +206,7 @@ mod tests {
                     uncommitted |= !pending.committed;
                 }
             }
-            // Until the others apply it, too, they differ.
+            // The followers differ until they have applied the write as well.
             if row.cells[leader].value.is_some() {
                 assert!(row.cells.iter().any(|cell| cell.differs));
                 break;

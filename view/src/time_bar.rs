@@ -1,5 +1,5 @@
-//! The bar of time, drawn in CSS pixels: terms as bands, what happened by its name, and
-//! commits as ticks.
+//! Renders the timeline as SVG, in CSS pixels: a band for each term, labels for notable events, and
+//! a tick for each commit.
 
 use crate::picture::Point;
 use crate::picture::svg::{Anchor, Drawing};
@@ -7,25 +7,26 @@ use crate::t;
 use crate::timeline::{Beat, BeatKind, TimelineView, WIDTH};
 use crate::words;
 
-/// Where the bands are.
+/// The y coordinate of the top of the term bands.
 const TOP: f64 = 22.0;
-/// How high they are.
+/// Height of the term bands.
 const HIGH: f64 = 20.0;
-/// A narrower bar has bands and the playhead only.
+/// Width below which the timeline omits labels and ticks.
 const NARROW: f64 = 420.0;
-/// How wide a letter of a name is at most, on the average.
+/// Upper estimate of the average character width in a label.
 const LETTER: f64 = 6.7;
 
-/// A step on the way to a violation, which has a number on the bar.
+/// A step of a counterexample, shown as a numbered marker on the timeline.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Step {
-    /// When, in microseconds.
+    /// Time of the step, in microseconds.
     pub time_us: u64,
-    /// Whether a rule would have forbidden it.
+    /// Whether a disabled rule would have prevented this step.
     pub guilty: bool,
 }
 
-/// Everything on the bar but the playhead, for a bar of this width.
+/// Renders the timeline at the given width, without the playhead. If there are any `steps`, their
+/// numbers replace the event labels.
 pub fn draw(view: &TimelineView, width: f64, steps: &[Step]) -> String {
     let mut drawing = Drawing::default();
     let px = |x: f64| x / WIDTH * width;
@@ -63,7 +64,7 @@ pub fn draw(view: &TimelineView, width: f64, steps: &[Step]) -> String {
         }
     } else {
         let whole = view.whole_us.max(1) as f64;
-        // Numbers that would stand on each other stand in one text.
+        // Merge numbers that would overlap into one label.
         let mut marks: Vec<(f64, bool, String)> = Vec::new();
         for (place, step) in steps.iter().enumerate() {
             let (x, number) = (step.time_us as f64 / whole * width, (place + 1).to_string());
@@ -95,7 +96,8 @@ fn name(drawing: &mut Drawing, class: &str, x: f64, name: &str) {
     });
 }
 
-/// The events whose names have room, the most important first, and where they stand.
+/// Chooses the event labels that fit without overlapping, preferring the more important ones.
+/// Returns them with their x coordinates, from left to right.
 pub fn placed(beats: &[Beat], width: f64) -> Vec<(Beat, f64)> {
     let mut order: Vec<Beat> = beats.to_vec();
     order.sort_by_key(|beat| std::cmp::Reverse(beat.kind));
@@ -109,12 +111,12 @@ pub fn placed(beats: &[Beat], width: f64) -> Vec<(Beat, f64)> {
             placed.push((beat, from, to));
         }
     }
-    // Numbers of pixels are not negative, and such have the order of their bits.
+    // Non-negative floats sort in the same order as their bit patterns.
     placed.sort_by_key(|(_, x, _)| x.to_bits());
     placed.into_iter().map(|(beat, x, _)| (beat, x)).collect()
 }
 
-/// The event whose name is at this place of a bar of this width.
+/// Returns the index of the event whose label is at (`x`, `y`) on a timeline of the given width.
 pub fn beat_at(view: &TimelineView, width: f64, (x, y): (f64, f64)) -> Option<u64> {
     if y >= TOP || width < NARROW {
         return None;

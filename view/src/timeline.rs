@@ -1,7 +1,7 @@
-//! The scrub bar: the whole run so far as a chart, and where the playhead is.
+//! View model of the timeline: the terms, outages and notable events of a run so far.
 //!
-//! However many events there are, the drawing has at most one mark of a kind
-//! per two units of its width.
+//! Horizontal positions range from 0 to [`WIDTH`]. Tick marks of one kind are at least two units
+//! apart, so their number is bounded however long the run is.
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
@@ -12,63 +12,64 @@ use super::embedding::Clip;
 use super::fixed::tenths;
 use super::term_class;
 
-/// The drawing's width; it is stretched to the page's.
+/// Width of the timeline's coordinate space. The renderer scales it to the actual width.
 pub const WIDTH: f64 = 1200.0;
-/// The bar of a live run grows by so much at most.
+/// Initial time span of the timeline, in microseconds. It also caps the step to which the span of a
+/// run that outlasts its scenario is rounded.
 const LEAST_US: u64 = 1_000_000;
-/// The least time that the bar shows: in a run that was made short, each step has its place.
+/// Minimum time span, in microseconds. It is small so that the steps of a shrunk run stay apart.
 const SHORTEST_US: u64 = 1_000;
-/// A band that is narrower cannot be seen.
+/// Width below which a band is dropped as invisible.
 const LEAST_WIDTH: f64 = 0.5;
 
-/// The most events with a name that are kept.
+/// Maximum number of milestones kept. The oldest are dropped first.
 const MOST_BEATS: usize = 60;
 
-/// A stretch in which a term was the highest one led.
+/// A period during which a term had a leader or an election in progress.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Band {
-    /// The term.
+    /// The term number.
     pub term: u64,
-    /// The class that colours it.
+    /// CSS class for the term's colour.
     pub term_class: String,
-    /// Where it starts.
+    /// Left edge, in timeline units.
     pub x: f64,
-    /// How long it is.
+    /// Width, in timeline units.
     pub width: f64,
-    /// Whether a leader was elected, or votes were still being asked for.
+    /// Whether the term had a leader, as opposed to an election in progress.
     pub led: bool,
 }
 
-/// A stretch in which something was broken.
+/// A period during which a server was crashed or paused, or the network was partitioned.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Outage {
-    /// Where it starts.
+    /// Left edge, in timeline units.
     pub x: f64,
-    /// How long it is.
+    /// Width, in timeline units.
     pub width: f64,
-    /// The server that was down, or none for a partition.
+    /// The affected server, or `None` for a partition.
     pub server: Option<ServerId>,
 }
 
-/// An event that has a name on the bar.
+/// A notable event that gets a label on the timeline.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Beat {
-    /// Its number.
+    /// Index of the event.
     pub number: u64,
-    /// Where it is.
+    /// Position, in timeline units.
     pub x: f64,
-    /// What it was.
+    /// The kind of event, which determines the label.
     pub kind: BeatKind,
 }
 
-/// What has a name on the bar, the most important last.
+/// The kind of a [`Milestone`], in increasing order of importance.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum BeatKind {
-    /// A server came back.
+    /// A server restarted.
     Restart,
     /// Links were restored.
     Heal,
-    /// Somebody asked for votes.
+    /// A server started an election.
     Election,
     /// The first leader was elected.
     FirstLeader,
@@ -80,59 +81,59 @@ pub enum BeatKind {
     Violation,
 }
 
-/// The scrub bar.
+/// The contents of the timeline.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimelineView {
-    /// Events with a name, the latest ones.
+    /// The most recent milestones, in chronological order.
     pub beats: Vec<Beat>,
-    /// The terms.
+    /// Term bands, in chronological order.
     pub bands: Vec<Band>,
-    /// Crashes and partitions.
+    /// Crashes, pauses and partitions.
     pub outages: Vec<Outage>,
-    /// How many servers there are, for their places in `outages`.
+    /// Number of servers, for assigning rows to `outages`.
     pub servers: u64,
-    /// Commits, as a path of short strokes.
+    /// SVG path data with a tick of height 1 for each commit.
     pub commits: String,
-    /// Elections, likewise.
+    /// SVG path data with a tick for each election.
     pub elections: String,
-    /// Words of the scenario, likewise.
+    /// SVG path data with a tick for each caption.
     pub said: String,
-    /// Answered clients, likewise.
+    /// SVG path data with a tick for each completed client request.
     pub replies: String,
-    /// Violations, likewise.
+    /// SVG path data with a tick for each violation.
     pub violations: String,
-    /// The time at the left end, in microseconds.
+    /// Time at the left edge, in microseconds.
     pub start_us: u64,
-    /// The time at the right end, in microseconds.
+    /// Time at the right edge, in microseconds.
     pub whole_us: u64,
-    /// The last moment that was simulated.
+    /// Position of the last simulated event, in timeline units.
     pub frontier: f64,
 }
 
-/// The scrub bar of a run, as far as it was drawn: what was simulated since then is
-/// added, so that a long run costs no more than a short one.
+/// Builds a [`TimelineView`] incrementally. An update normally processes only the events simulated
+/// since the previous one, so it stays cheap in a long run.
 #[derive(Default)]
 pub struct Chart {
     /// The time range that is drawn.
     clip: Clip,
-    /// Which run it is of, as its player tells them apart.
+    /// The player's generation counter, which identifies the run.
     generation: u64,
     whole_us: u64,
-    /// How many marks are drawn, and the last of them.
+    /// Number of marks processed, and the last of them, to detect changes to the history.
     drawn: usize,
     last: Option<Mark>,
     bands: Vec<Band>,
-    /// The highest term that had a leader, and the highest in which votes were asked for.
+    /// Highest term that had a leader, and highest term that has a band.
     led: Term,
     highest: Term,
-    /// Who is down, or that links are cut, and since where.
+    /// Ongoing outages: the server (`None` for a partition) and the start position.
     open: Vec<(Option<ServerId>, f64)>,
     outages: Vec<Outage>,
     lanes: [Strokes; LANES.len()],
     beats: VecDeque<Beat>,
 }
 
-/// What has a lane of its own, in the order of [`Chart::lanes`].
+/// The kinds of marks drawn as ticks, in the order of [`TimelineBuilder::lanes`].
 const LANES: [MarkKind; 5] = [
     MarkKind::Commit,
     MarkKind::Election,
@@ -141,7 +142,7 @@ const LANES: [MarkKind; 5] = [
     MarkKind::Violation,
 ];
 
-/// Short vertical strokes, as one path in a lane of height 1.
+/// A row of vertical ticks of height 1, as SVG path data.
 #[derive(Default)]
 struct Strokes {
     path: String,
@@ -168,7 +169,9 @@ impl Chart {
         }
     }
 
-    /// The scrub bar of this run. Another `generation` is another run.
+    /// Catches up with `run` and returns its timeline.
+    ///
+    /// Starts over if `generation`, the time span or the run's history has changed.
     pub fn follow(&mut self, run: &Run, generation: u64) -> TimelineView {
         let start_us = self.clip.start_us;
         let whole_us = self.clip.end_us.unwrap_or_else(|| match whole_us(run) {
@@ -207,7 +210,8 @@ impl Chart {
         }
         let who = mark.server;
         match mark.kind {
-            // A candidate that is cut off unseats nobody.
+            // Ignore elections while a leader can still commit: an isolated candidate deposes no
+            // one.
             MarkKind::Election if !is_led(run, mark) => self.begin_band(mark.term, false, x),
             MarkKind::Leader => self.begin_band(mark.term, true, x),
             MarkKind::Crash | MarkKind::Pause => self.open.push((who, x)),
@@ -220,7 +224,7 @@ impl Chart {
         }
     }
 
-    /// Names an event that has a name. Of many elections in a row, the first has one.
+    /// Records a milestone if `mark` is notable. Of consecutive elections, only the first counts.
     fn note(&mut self, mark: &Mark, x: f64) {
         let last = self.beats.back().map(|beat| beat.kind);
         let kind = match mark.kind {
@@ -260,7 +264,7 @@ impl Chart {
         });
     }
 
-    /// What is too narrow to be seen gives way to its neighbour.
+    /// Ends the last band at `x`, and drops it if it is too narrow to see.
     fn end_band(&mut self, x: f64) {
         if let Some(mut last) = self.bands.pop() {
             last.width = x - last.x;
@@ -302,7 +306,7 @@ impl Chart {
     }
 }
 
-/// Whether a leader could commit a write after this event.
+/// Returns whether a leader could commit a write after this event.
 fn is_led(run: &Run, mark: &Mark) -> bool {
     let Some(services) = run.outline().map(|outline| outline.pulse().services()) else {
         return false;
@@ -317,8 +321,10 @@ fn outage(server: Option<ServerId>, x: f64, to: f64) -> Outage {
     Outage { x, width, server }
 }
 
-/// The time at the right end: the planned one, or twice as long as before whenever two thirds
-/// are full. Beyond its planned end a live run goes on: the bar grows with it, in steps.
+/// Returns the time at the right edge of the timeline, in microseconds.
+///
+/// The span starts at one second and doubles whenever it is two thirds full, up to the scenario's
+/// planned end. If the run continues past that end, the span grows with it in steps.
 pub fn whole_us(run: &Run) -> u64 {
     let frontier_us = run.frontier_time().0;
     let planned_us = run.scenario().until.0;
@@ -355,7 +361,7 @@ mod tests {
             run.seek_time(raftworks_sim::Time(ms * 1_000));
             assert_eq!(chart.follow(&run, 0), timeline(&run), "at {ms} ms");
         }
-        // Whatever is done in the past, whether its player tells of another generation or not.
+        // Acting in the past must rebuild the timeline, whether or not the generation changes.
         for (ms, generation) in [(2_500, 0), (1_500, 1), (10, 1)] {
             run.seek_time(raftworks_sim::Time(ms * 1_000));
             let crash: Action = parse_action("crash 3").unwrap();

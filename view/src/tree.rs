@@ -1,8 +1,8 @@
-//! The tree of runs: acting in the past starts a branch and keeps the old one.
+//! The tree of alternative runs.
 //!
-//! Plain data: which branches there are, where each left its parent, and what
-//! is kept of those that are not played. Runs share their storage, so that
-//! keeping one costs little.
+//! When the user rewinds and acts in the past, the run forks into a new branch, and the old future
+//! is kept. The player owns the run of the current branch; the tree stores all the others. Runs
+//! share their storage, so a stored branch is cheap.
 
 mod saved;
 
@@ -10,22 +10,23 @@ use raftworks_sim::{Run, RunAction};
 
 use crate::link::Source;
 
-/// The most branches that are kept. Of more, the oldest that is not needed goes.
+/// Maximum number of branches. Beyond it, forking evicts the oldest branch other than the new
+/// branch's parent.
 pub const MOST_BRANCHES: usize = 16;
 
-/// What is kept of a branch that is not played.
+/// The stored state of a branch that is not current.
 #[derive(Clone, Debug)]
 pub struct SavedRun {
-    /// Its run.
+    /// The branch's run.
     pub run: Run,
-    /// The text that it came from.
+    /// The scenario that the run was created from.
     pub source: Source,
-    /// What was undone in it, the latest last.
+    /// Redo stack: the undone actions, most recently undone last.
     pub undone: Vec<RunAction>,
 }
 
 impl SavedRun {
-    /// A run in which nothing was undone.
+    /// Creates a saved run with an empty redo stack.
     pub fn new(run: Run, source: Source) -> SavedRun {
         SavedRun {
             run,
@@ -35,29 +36,40 @@ impl SavedRun {
     }
 }
 
-/// Where a branch left another one.
+/// The point at which a branch diverges from its parent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Fork {
-    /// The branch that it left.
+    /// ID of the parent branch.
     pub of: u32,
-    /// How many events they share.
+    /// Number of events shared with the parent.
     pub moment: u64,
 }
 
-/// One branch.
+/// A branch, with stored state of type `R`.
 #[derive(Clone, Debug)]
 pub struct Branch<R> {
-    /// Tells it from all others, for ever.
+    /// Unique ID, never reused within a tree.
     pub id: u32,
-    /// What it is called; nothing while the reader has not named the first one.
+    /// Display name. Empty for the original branch until the user renames it.
     pub name: String,
-    /// Where it left another branch.
+    /// The fork point, or `None` for a root.
     pub fork: Option<Fork>,
-    /// What is kept of it; nothing while it is played.
+    /// The stored state, or `None` while this is the current branch.
     pub stored: Option<R>,
 }
 
-/// All branches; one of them is played.
+/// A tree of branches, exactly one of which is current.
+///
+/// ```
+/// use raftworks_view::tree::Tree;
+///
+/// let mut tree = Tree::new("original");
+/// let branch = tree.fork("crash 1".to_owned(), 100, "first run");
+/// assert_eq!(tree.current(), branch);
+///
+/// // Switching stores the current run and hands back the other one.
+/// assert_eq!(tree.switch(0, "second run"), Ok("first run"));
+/// ```
 #[derive(Clone, Debug)]
 pub struct Tree<R> {
     branches: Vec<Branch<R>>,
@@ -66,7 +78,7 @@ pub struct Tree<R> {
 }
 
 impl<R> Tree<R> {
-    /// A tree of one branch, which is played.
+    /// Creates a tree with a single branch, which has ID 0 and is current.
     pub fn new(name: &str) -> Tree<R> {
         Tree {
             branches: vec![Branch {
@@ -80,17 +92,17 @@ impl<R> Tree<R> {
         }
     }
 
-    /// All branches, the oldest first.
+    /// Returns all branches, oldest first.
     pub fn branches(&self) -> &[Branch<R>] {
         &self.branches
     }
 
-    /// The branch that is played.
+    /// Returns the ID of the current branch.
     pub fn current(&self) -> u32 {
         self.current
     }
 
-    /// The branch with this id.
+    /// Returns the branch with this ID, if it exists.
     pub fn get(&self, id: u32) -> Option<&Branch<R>> {
         self.branches.iter().find(|branch| branch.id == id)
     }
@@ -99,7 +111,8 @@ impl<R> Tree<R> {
         self.branches.iter_mut().find(|branch| branch.id == id)
     }
 
-    /// Starts a branch, which is played from now on; what was played is kept.
+    /// Forks the current branch after `moment` events, makes the new branch current and returns its
+    /// ID. `stored` becomes the parent's stored state.
     pub fn fork(&mut self, name: String, moment: u64, stored: R) -> u32 {
         let of = self.current;
         if let Some(branch) = self.get_mut(of) {
@@ -126,8 +139,12 @@ impl<R> Tree<R> {
         id
     }
 
-    /// Plays another branch: takes what is kept of it, and keeps what was played.
-    /// Without such a branch nothing changes, and what was played comes back.
+    /// Makes branch `id` current and returns its state. `playing` is stored in the previously
+    /// current branch.
+    ///
+    /// # Errors
+    ///
+    /// Returns `playing` and changes nothing if the branch does not exist or is already current.
     pub fn switch(&mut self, id: u32, playing: R) -> Result<R, R> {
         let taken = match self.get_mut(id) {
             Some(branch) => branch.stored.take(),
@@ -144,15 +161,15 @@ impl<R> Tree<R> {
         Ok(taken)
     }
 
-    /// Calls a branch something else.
+    /// Renames a branch. Does nothing if it does not exist.
     pub fn rename(&mut self, id: u32, name: String) {
         if let Some(branch) = self.get_mut(id) {
             branch.name = name;
         }
     }
 
-    /// Forgets a branch, unless it is played. Those that left it are taken to
-    /// have left the one that it left.
+    /// Removes a branch and attaches its children to its parent. Does nothing for the current
+    /// branch.
     pub fn remove(&mut self, id: u32) {
         if id == self.current {
             return;
@@ -171,7 +188,7 @@ impl<R> Tree<R> {
         }
     }
 
-    /// How deep a branch stands below the first.
+    /// Returns the number of ancestors of a branch.
     pub fn depth(&self, id: u32) -> usize {
         let mut depth = 0;
         let mut at = self.get(id);

@@ -1,5 +1,5 @@
-//! What comes out of a scenario when it is tried: with its own seed, and with
-//! others, since what holds with one seed only says something about the seed.
+//! Checks a scenario's expectations with its own seed and several others, to reveal expectations
+//! that hold only by chance.
 
 use std::sync::Arc;
 
@@ -9,23 +9,24 @@ use raftworks_sim::{Run, Scenario};
 use crate::t;
 use crate::words;
 
-/// How many other seeds are tried, from this one on.
+/// Number of additional seeds to try, and the first of them.
 const OTHER_SEEDS: u64 = 20;
 const FIRST_OTHER_SEED: u64 = 1_000;
-/// No more events than the reader wants to wait for: the page stands still meanwhile.
+/// Event limit for each run, and the total after which no further seed is tried. The check blocks
+/// the UI while it runs.
 const MAX_EVENTS: u64 = 150_000;
 
-/// One thing that came out, or did not.
+/// The result of one check across all seeds tried.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Tried {
-    /// Whether it did.
+    /// Whether the check passed with every seed.
     pub good: bool,
-    /// In words.
+    /// Localized description of the result.
     pub text: String,
 }
 
-/// What went wrong with one thing: with which seed first, what was seen, and with
-/// how many seeds.
+/// The first failing seed, the failure seen with it, and the number of failing seeds. `None` if no
+/// seed has failed.
 type Fault = Option<(u64, String, u64)>;
 
 fn blame(fault: &mut Fault, seed: u64, seen: &str) {
@@ -35,8 +36,8 @@ fn blame(fault: &mut Fault, seed: u64, seen: &str) {
     }
 }
 
-/// Tries a scenario: each expectation, and that no property fails beside those
-/// that it expects.
+/// Runs `scenario` with several seeds. Returns one result per expectation, and a final one for
+/// unexpected violations and aborted runs.
 pub fn trial(scenario: Scenario) -> Vec<Tried> {
     let scenario = Arc::new(scenario);
     let mut faults: Vec<Fault> = vec![None; scenario.expectations.len()];
@@ -133,7 +134,7 @@ mod tests {
         assert!(all.iter().all(|(good, _)| *good), "{all:?}");
     }
 
-    /// A run that would take too long is not waited for.
+    /// The event limit keeps the check short.
     #[test]
     fn a_long_run_is_tried_with_fewer_seeds() {
         let all = tried("servers 7\nuntil 3600s\nexpect leader by 1s\n");

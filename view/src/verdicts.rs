@@ -9,61 +9,61 @@ use raftworks_sim::{
     Action, Answer, Covered, EventKind, Explanation, Record, ServerId, Time, Told, World,
 };
 
-/// Steps of a search for an order of the operations, for each key.
+/// Step limit of the linearizability search, per key.
 const SEARCH_STEPS: u64 = 200_000;
-/// How many operations of an order are shown, the latest ones.
+/// Number of operations to show from the end of a linearization.
 const SHOWN: usize = 6;
-/// A healed cluster is followed for so many events at most.
+/// Maximum number of events to simulate in the recovery check.
 const MOST_EVENTS: u64 = 300_000;
 
-/// Whether some order of the operations explains every answer.
+/// The result of checking the client history for linearizability.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Linear {
-    /// Whether there is one.
+    /// The result for the whole history.
     pub told: Told,
-    /// How many operations there were.
+    /// Number of operations in the history.
     pub operations: u64,
-    /// The keys whose answers the order of the log does not explain.
+    /// The keys that needed a search, because log order is not a valid linearization for them.
     pub keys: Vec<KeyOrder>,
 }
 
-/// What a search found about one key.
+/// The result of the linearizability search for one key.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct KeyOrder {
     /// The key.
     pub key: Arc<str>,
-    /// Whether some order explains the answers.
+    /// The result for this key.
     pub told: Told,
-    /// How many steps the search took.
+    /// Number of steps that the search took.
     pub steps: u64,
-    /// The end of the longest order that explains its answers.
+    /// The last operations of the longest valid linearization found.
     pub order: Vec<Heard>,
-    /// How many stand before these.
+    /// Number of earlier operations omitted from `order`.
     pub before: usize,
-    /// The operation whose answer nothing explains then.
+    /// The operation whose response cannot be explained after `order`.
     pub stuck: Option<Heard>,
-    /// The operation that made it impossible.
+    /// The last write in the linearization, which conflicts with that response.
     pub conflict: Option<Heard>,
 }
 
-/// An operation, as its client would tell it.
+/// An operation as observed by its client.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Heard {
-    /// The client.
+    /// The client's id.
     pub client: u32,
-    /// What it asked for: `x=5`.
+    /// The formatted request, such as `x=5`.
     pub invocation: String,
-    /// What it was told, if it was.
+    /// The formatted response, if one arrived.
     pub answer: Option<String>,
-    /// The event in which it began, and its time.
+    /// The number of the event in which the operation was invoked.
     pub event: u64,
-    /// When it began, in microseconds.
+    /// Virtual time of the invocation, in microseconds.
     pub from_us: u64,
-    /// When it was answered.
+    /// Virtual time of the response, in microseconds.
     pub to_us: Option<u64>,
 }
 
-/// Judges the clients' history up to now.
+/// Checks the client history of `world` for linearizability.
 pub fn linear(world: &World) -> Linear {
     let found = world.linearizability(SEARCH_STEPS);
     let keys = found.searched.into_iter();
@@ -105,33 +105,35 @@ fn told(record: &Record) -> Heard {
     }
 }
 
-/// Whether a cluster recovers when a core of it is healed for good.
+/// The result of checking that the cluster recovers once a quorum is healed permanently.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Recovery {
-    /// The servers that were healed.
+    /// The servers in the healed quorum.
     pub core: Vec<ServerId>,
-    /// How it ended.
+    /// The overall outcome.
     pub end: RecoveryEnd,
-    /// What was demanded, how long it may take, and how long it took, if it came.
+    /// Each liveness requirement with its deadline and, if it was met, the time it took. Both are
+    /// in microseconds since healing.
     pub demands: Vec<(Demand, u64, Option<u64>)>,
 }
 
-/// How the second phase ended.
+/// The outcome of the recovery phase.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum RecoveryEnd {
-    /// Everything came in time.
+    /// Every requirement was met in time.
     Recovered,
-    /// Something did not: what was seen instead.
+    /// A requirement was not met. Holds the state observed instead.
     Missing(Missing),
-    /// Nothing is promised with these settings.
+    /// Liveness is not guaranteed with these settings.
     NotPromised,
-    /// No quorum is left that could be healed.
+    /// No quorum could be healed.
     NoCore,
-    /// It was not known after a great many events.
+    /// The simulation ended without a result.
     Unknown,
 }
 
-/// Heals a copy of the cluster at this time, and follows it until all is clear.
+/// Heals a quorum in a copy of `world` at time `at`, and simulates until the liveness check has a
+/// result or the event limit is reached.
 pub fn recovery(world: &World, at: Time) -> Recovery {
     let mut world = world.clone();
     world.act(at, Action::Settle);
@@ -181,7 +183,7 @@ pub fn recovery(world: &World, at: Time) -> Recovery {
     }
 }
 
-/// By when a demand must be met, counted from the healing.
+/// Returns the deadline of a liveness requirement, in microseconds since healing.
 fn bound_of(demand: Demand, bounds: &Bounds) -> u64 {
     let after_leader = match demand {
         Demand::Leader => 0,
@@ -193,23 +195,23 @@ fn bound_of(demand: Demand, bounds: &Bounds) -> u64 {
     bounds.leader_us + after_leader
 }
 
-/// The kinds of things that a run can exercise.
+/// The names of the coverage groups.
 pub const GROUPS: [&str; 8] = [
     "message", "decision", "role", "action", "event", "effect", "property", "danger",
 ];
 
-/// What of one kind a run exercised, and what not.
+/// The coverage of one group of items.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Exercised {
-    /// `message`, `decision`, `role`, `action`, `event`, `effect`, `property` or `danger`.
+    /// The group's name, one of [`COVERAGE_GROUPS`].
     pub group: &'static str,
-    /// What happened, and how often.
+    /// The items that occurred, with their counts.
     pub seen: Vec<(String, u64)>,
-    /// What did not.
+    /// The items that never occurred.
     pub missing: Vec<String>,
 }
 
-/// What a run exercised up to now, group by group.
+/// Returns the coverage of the run so far, by group.
 pub fn exercised(world: &World) -> Vec<Exercised> {
     let mut groups: Vec<Exercised> = Vec::new();
     for item in world.coverage().items().filter(can_happen) {
@@ -232,7 +234,7 @@ pub fn exercised(world: &World) -> Vec<Exercised> {
     groups
 }
 
-/// No server goes from a role to the same one.
+/// Excludes transitions from a role to itself, which cannot occur.
 fn can_happen(item: &Covered) -> bool {
     item.group != "role" || item.name != item.how
 }
@@ -253,7 +255,7 @@ mod tests {
         assert!(view.operations > 50);
     }
 
-    /// A read that trusts a lease too long is told with the operations that conflict.
+    /// A stale lease read is reported together with the write that it conflicts with.
     #[test]
     fn a_bad_history_says_which_operations_conflict_and_which_order_was_tried() {
         let file = crate::scenarios::find("clock-out-of-bounds").unwrap();

@@ -1,4 +1,5 @@
-//! Answers to “why”, each step a sentence with its moment.
+//! View model for "why" questions, such as why a server was elected. An answer is a chain of
+//! causes, each linked to its event.
 
 use raftworks_sim::analysis::causes::{
     Fact, Question, about_client, about_cluster, about_server, ask,
@@ -8,35 +9,36 @@ use raftworks_sim::{ClientId, Run};
 use super::Selection;
 use crate::words::{self, Sentence};
 
-/// One step of an answer.
+/// One step in a chain of causes.
 #[derive(Clone, Debug)]
 pub struct StepView {
-    /// The event to go to, and its time.
+    /// The number of the step's event and its virtual time in microseconds, if the step has an
+    /// event.
     pub event: Option<(u64, u64)>,
     fact: Fact,
 }
 
 impl StepView {
-    /// What is so, or happened, in the language of this moment.
+    /// Returns the step's description in the current language.
     pub fn sentence(&self) -> Sentence {
         words::fact(&self.fact)
     }
 }
 
-/// An answer, as it was when it was asked for.
+/// The answer to a question, as of the position at which it was asked.
 #[derive(Clone, Debug)]
 pub struct AnswerView {
     /// The question.
     pub question: Question,
-    /// The steps, from what was asked about back to what started it.
+    /// The steps, from the effect back to its root cause.
     pub steps: Vec<StepView>,
-    /// Which run it is about: its seed, and the branch.
+    /// The seed and branch of the run that the answer applies to.
     pub about: (u64, u32),
-    /// When it was asked.
+    /// The event index at which the question was asked.
     moment: u64,
 }
 
-/// The same question at the same moment of a run has one answer.
+/// The question, run and position determine the answer, so the steps need not be compared.
 impl PartialEq for AnswerView {
     fn eq(&self, other: &AnswerView) -> bool {
         let key = |view: &AnswerView| (view.question, view.about, view.moment);
@@ -44,12 +46,12 @@ impl PartialEq for AnswerView {
     }
 }
 
-/// What can be asked about what is selected.
+/// Returns the questions that can be asked about `selection`.
 pub fn questions(run: &Run, selection: Selection) -> Vec<Question> {
     match selection {
         Selection::Server(id) => {
             let mut questions = about_server(run, id);
-            // Of a follower to which nothing happened, one wants to know how it got its leader.
+            // For a follower, also offer the question of how its leader was elected.
             let host = run
                 .world()
                 .host(id)
@@ -71,7 +73,7 @@ pub fn questions(run: &Run, selection: Selection) -> Vec<Question> {
     }
 }
 
-/// The answer to a question, now.
+/// Answers `question` at the playhead. `branch` identifies the branch that `run` belongs to.
 pub fn answer(run: &Run, question: Question, branch: u32) -> AnswerView {
     let briefs = run.outline().map(raftworks_sim::Outline::briefs);
     let time = |number: u64| {

@@ -1,4 +1,4 @@
-//! Checks the book's reference pages against the code.
+//! Checks that the book's reference pages match the code.
 
 use raftworks_sim::Rule;
 use raftworks_view::query::{KEYS, classes, reasons};

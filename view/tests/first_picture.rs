@@ -1,8 +1,9 @@
-//! What a newcomer sees first: the first chapter, as a picture that moves by itself. In the
-//! page it stands before the program has arrived, which takes over at the same moment; the
-//! README shows an election.
+//! Golden test for the animated SVGs that are generated from the tutorial's first chapter.
 //!
-//! `RAFTWORKS_BLESS=1 cargo test -p raftworks-view --test first_picture` writes it anew.
+//! One is the placeholder that the playground shows while the WebAssembly module loads, after which
+//! the app resumes from the same point. The other is the election shown in the README.
+//!
+//! Regenerate them with `RAFTWORKS_BLESS=1 cargo test -p raftworks-view --test first_picture`.
 
 #![cfg(not(target_arch = "wasm32"))]
 
@@ -23,10 +24,10 @@ const STYLE: &str = "../static/first.css";
 
 const README: &str = "../docs/pictures/election.svg";
 
-/// The picture in a window of 1280 by 800, and on a phone.
+/// CSS class, width and height of the cluster view in a 1280×800 window and on a phone.
 const SIZES: [(&str, f64, f64); 2] = [("wide", 816.0, 656.0), ("narrow", 358.0, 446.0)];
 
-/// An element that says the same in both languages.
+/// Returns an HTML element with English text and its German translation in `data-de`.
 fn in_both(tag: &str, class: &str, english: &str, german: &str) -> String {
     let (text, other) = (escape::xml(english), escape::xml(german));
     let class = match class {
@@ -36,7 +37,7 @@ fn in_both(tag: &str, class: &str, english: &str, german: &str) -> String {
     format!("<{tag}{class} data-de=\"{other}\">{text}</{tag}>")
 }
 
-/// The first chapter, where it begins to tell.
+/// Returns a run of the first chapter, positioned at its first caption.
 fn first_chapter() -> Run {
     let scenario = Scenario::parse(chapter_file(1).unwrap().text()).unwrap();
     let seed = scenario.seed;
@@ -46,7 +47,7 @@ fn first_chapter() -> Run {
     run
 }
 
-/// Its first election.
+/// Renders the chapter's first election as an animated SVG.
 fn election() -> String {
     let run = first_chapter();
     let from = run.world().now();

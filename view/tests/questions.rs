@@ -1,4 +1,4 @@
-//! The two questions that matter most about what is selected, the best first.
+//! Checks the two highest-ranked "Why?" questions that are suggested for a selection.
 
 use std::sync::Arc;
 
@@ -7,8 +7,7 @@ use raftworks_view::Selection;
 use raftworks_view::why::questions;
 use raftworks_view::words;
 
-/// What is done to five servers, when to look, in milliseconds, what is selected, and what
-/// to ask.
+/// Scenario steps for five servers, time in milliseconds, selection, and expected questions.
 type Row = (&'static str, u64, Selection, &'static [&'static str]);
 
 const THREE_CRASH: &str = "at 1s crash 1\nat 1s crash 3\nat 1s crash 4\nat 1s write x = 9";

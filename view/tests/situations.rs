@@ -1,4 +1,5 @@
-//! What stands in the one sentence of the page, cluster by cluster.
+//! Table-driven tests of the status caption that summarizes a cluster's health and suggests
+//! remedies.
 
 use std::sync::Arc;
 
@@ -6,7 +7,7 @@ use raftworks_sim::{Run, Scenario, Time};
 use raftworks_view::i18n::{Language, set_language};
 use raftworks_view::situation::{Situation, situation};
 
-/// The run of a scenario at this time.
+/// Runs the scenario in `text` up to `at_us`.
 fn run_of(text: &str, at_us: u64) -> Run {
     let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{text}: {error}"));
     let seed = scenario.seed;
@@ -15,8 +16,8 @@ fn run_of(text: &str, at_us: u64) -> Run {
     run
 }
 
-/// A scenario, with its lines separated by `;`, when to look, in milliseconds, the
-/// sentence, how what follows it begins, and the first thing that would help.
+/// Scenario with `;` between lines, time in milliseconds, expected headline, expected prefix of the
+/// explanation, and expected label of the first remedy.
 type Row = (
     &'static str,
     u64,
@@ -26,7 +27,7 @@ type Row = (
 );
 
 const TABLE: &[Row] = &[
-    // All is well, in clusters of all kinds.
+    // Healthy clusters of various sizes and configurations.
     (
         "servers 5",
         0,
@@ -92,7 +93,7 @@ const TABLE: &[Row] = &[
         "Four of five elect a leader, and two of five commit an entry. One may fail.",
         None,
     ),
-    // One, two and three of five crash.
+    // One, two, three or all of five servers crash.
     (
         "servers 5; at 1s crash 1",
         1001,
@@ -129,7 +130,7 @@ const TABLE: &[Row] = &[
         "It takes three of five votes to lead.",
         Some("Restart all that are down"),
     ),
-    // The leader goes.
+    // The leader fails.
     (
         "servers 5; at 1s crash leader",
         1001,
@@ -151,7 +152,7 @@ const TABLE: &[Row] = &[
         "When the others have heard nothing",
         Some("Resume server 2"),
     ),
-    // Whose log is behind cannot win.
+    // Servers with outdated logs cannot win an election.
     (
         "servers 5; log 1: 1 1 1; log 2: 1 1 1; log 3: 1 1 1; log 4: 1; log 5: 1",
         0,
@@ -167,7 +168,7 @@ const TABLE: &[Row] = &[
         "Server 2 cannot win: others have entries that it lacks.",
         Some("Restart server 1"),
     ),
-    // Cuts: both sides, no side, one way, and not everybody alike.
+    // Partitions: with and without a majority side, one-way, and partial.
     (
         "servers 5; at 1s partition 1 2 | rest",
         1001,
@@ -234,7 +235,7 @@ const TABLE: &[Row] = &[
         "Server 2 still leads, but an entry needs three of five servers, and it is alone.",
         Some("Let all messages go"),
     ),
-    // Everybody sees server 4 only.
+    // Server 4 is the only server that the others can reach.
     (
         "servers 5; at 1s cut all -> all; at 1s restore all -> 4; at 1s restore 4 -> all",
         1001,
@@ -251,7 +252,7 @@ const TABLE: &[Row] = &[
          will step down.",
         Some("Reconnect all"),
     ),
-    // Disks.
+    // Disk faults.
     (
         "servers 5; at 1s disk leader stuck",
         1001,
@@ -280,7 +281,7 @@ const TABLE: &[Row] = &[
         "Server 2 leads, and writes go on.",
         Some("Let server 1 count again"),
     ),
-    // Members.
+    // Learners, flexible quorums and joint consensus.
     (
         "servers 4; members 1 2 3 learners 4; at 1s crash 4",
         1001,
@@ -311,7 +312,7 @@ const TABLE: &[Row] = &[
         "Whatever is decided needs a majority of servers 1, 2 and 3, and one of servers 3, 4",
         Some("Restart server 4"),
     ),
-    // Rules.
+    // Disabled rules.
     (
         "servers 5; rule one-vote off",
         1000,
@@ -319,7 +320,7 @@ const TABLE: &[Row] = &[
         "\u{201c}A server votes for at most one candidate per term.\u{201d} That does not hold",
         Some("Switch it on again"),
     ),
-    // Who waits, and for whom.
+    // Pending client requests.
     (
         "servers 5; at 1s partition 2 | rest",
         1520,
@@ -352,7 +353,8 @@ const TABLE: &[Row] = &[
     ),
 ];
 
-/// The situation of a row. Whoever looks at 1520 ms has written something just before.
+/// Runs a test case and returns its status. Cases evaluated at 1520 ms also get a user write at
+/// 1500 ms.
 fn seen(row: &Row) -> (Run, Situation) {
     let wrote = if row.1 == 1520 {
         "\nat 1500ms write x = 9 to 2"
@@ -381,7 +383,7 @@ fn each_cluster_has_its_sentence() {
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-/// What is offered helps: alone, or after what is offered with it.
+/// Applying all suggested remedies, in order, must restore service.
 #[test]
 fn what_is_offered_brings_the_cluster_back() {
     for row in TABLE {
@@ -399,7 +401,7 @@ fn what_is_offered_brings_the_cluster_back() {
     }
 }
 
-/// Nothing of it is left in English, and the numbers are the same.
+/// The German text must contain the same numbers as the English text, and no English words.
 #[test]
 fn german_says_the_same() {
     let numbers = |text: &str| {
@@ -431,7 +433,7 @@ fn german_says_the_same() {
     }
 }
 
-/// While all is well, the sentence stays for the whole run.
+/// The status of a healthy cluster must not change after the first election.
 #[test]
 fn an_undisturbed_cluster_has_two_sentences() {
     let mut run = run_of("servers 5\nclient pause 20ms", 0);

@@ -1,17 +1,18 @@
-//! Where a rule that is missing would have prevented what went wrong: the last event from
-//! which on it would have been enough to have it back.
+//! Finds the decisive event of a violation: the last event before which re-enabling a disabled rule
+//! would still have prevented it.
 //!
-//! The run is repeated from there with the rule, and with all that is done to the cluster;
-//! what happens since is keyed to its causes, so that nothing else is different.
+//! The search bisects over the run. Each probe replays it from one event with the rule enabled and
+//! with the same actions. Random choices are keyed by their cause, so the rule is the only
+//! difference between the replay and the original.
 
 use raftworks_sim::{Action, Rule, Run, Setting, Violation, World};
 
-/// With a rule, things can take longer, such as a vote that waits for its disk: so much later it
-/// must still hold.
+/// How long past the original violation a replay must keep the property. Enabling a rule can merely
+/// delay the violation, for example when a vote has to wait for a disk write.
 const DELAY_US: u64 = 500_000;
 
-/// The rule without which this could happen, and the event in which it would have decided
-/// otherwise. Nothing when every rule was kept, or none alone prevents it.
+/// Returns the disabled rule that allowed `violation`, and the event whose outcome that rule would
+/// have changed. Returns `None` if no rule was disabled or no single rule prevents the violation.
 pub(super) fn decisive(run: &Run, violation: &Violation) -> Option<(Rule, u64)> {
     let missing = run.latest().modified().into_iter();
     let mut missing = missing.filter(|&rule| prevents(run, rule, 0, violation));
@@ -28,7 +29,8 @@ pub(super) fn decisive(run: &Run, violation: &Violation) -> Option<(Rule, u64)> 
     Some((rule, helps))
 }
 
-/// Whether the property holds when the rule is back from this moment on.
+/// Returns whether the violated property holds if `rule` is enabled from event index `moment`
+/// onwards.
 fn prevents(run: &Run, rule: Rule, moment: u64, violation: &Violation) -> bool {
     let mut world = run.world_at(moment);
     let until = violation.time.after_us(DELAY_US);

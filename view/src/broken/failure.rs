@@ -1,4 +1,5 @@
-//! At which event time stops: where harm is done, and not where the first property fails.
+//! Selects the violation at which playback stops. This is the first harmful violation, which is
+//! often later than the first violation of any kind.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -7,19 +8,20 @@ use raftworks_sim::{Property, Rule, Run, Scenario, Time, Violation, World};
 
 use crate::rules::example;
 
-/// How long harm may take after the first property has failed, in virtual microseconds.
+/// How far to simulate past the first violation in search of a harmful one, in virtual
+/// microseconds.
 const LOOK_AHEAD_US: u64 = 5_000_000;
-/// And in how many events, so that the page need not wait.
+/// Maximum number of events to simulate ahead, to keep the UI responsive.
 const MOST_AHEAD: usize = 20_000;
 
-/// How much it means that a property fails.
+/// The impact of violating a property, from least to most serious.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Weight {
-    /// A server did what it must not, and nothing has come of it.
+    /// A server broke the protocol, with no consequences so far.
     Step,
-    /// Something is wrong that can be seen, and nobody has noticed.
+    /// Replicated state is damaged, but clients have not been affected yet.
     Damage,
-    /// Two leaders, a lost write, a wrong answer.
+    /// A core guarantee is broken: two leaders in a term, a lost write or a wrong response.
     Harm,
 }
 
@@ -52,14 +54,17 @@ fn weight(property: Property) -> Weight {
     }
 }
 
-/// The first violation that does harm, or else the first one that comes nearest to it.
+/// Returns the earliest of the most serious violations in `world`.
 pub fn worst(world: &World) -> Option<&Violation> {
     let all = world.violations().iter().enumerate();
     let worst = all.max_by_key(|(place, violation)| (weight(violation.property), Reverse(*place)));
     worst.map(|(_, violation)| violation)
 }
 
-/// The first harm, or what comes nearest to it.
+/// Returns the first harmful violation, simulating ahead if necessary.
+///
+/// If there is none, falls back to the first known violation. Precursors are ignored if a rule has
+/// been disabled.
 pub(super) fn found(run: &Run) -> Option<Violation> {
     let known = run.latest().violations();
     let first = known.first()?;
@@ -94,8 +99,8 @@ pub(super) fn found(run: &Run) -> Option<Violation> {
         .cloned()
 }
 
-/// The property whose failure is the harm that a rule prevents, as in its example. Nothing for
-/// a rule that only keeps a cluster going.
+/// Returns the property that fails in the example scenario of `rule`, or `None` if the rule only
+/// ensures liveness.
 pub fn failure_without(rule: Rule) -> Option<Property> {
     let scenario = Arc::new(Scenario::parse(example(rule)).ok()?);
     let (seed, until) = (scenario.seed, scenario.until);

@@ -1,23 +1,24 @@
-//! The few events that tell how it came to the harm.
+//! Selects the events that a counterexample shows, by scoring each event for its relevance to the
+//! violation.
 
 use raftworks_sim::{
     Action, Address, CommitReason, Detail, Effect, Event, EventKind, Index, Note, Run, ServerId,
     Term,
 };
 
-/// The most steps of a story: the guilty one and the harm are two of them.
+/// Maximum number of selected events, including the decisive event and the failure.
 const MOST_STEPS: usize = 6;
-/// How far back a story begins, in events.
+/// How many events before the failure are considered.
 const MOST_EVENTS: u64 = 20_000;
 
-/// One event of the story.
+/// An event selected for the counterexample.
 #[derive(Clone, Debug)]
 pub(super) struct Moment {
     pub event: Event,
 }
 
 impl Moment {
-    /// Where it happened.
+    /// Returns the server on which the event happened.
     pub(super) fn server(&self) -> Option<ServerId> {
         let noted = self.event.notes.first().map(|(server, _)| *server);
         noted.or(match &self.event.kind {
@@ -35,7 +36,8 @@ impl Moment {
     }
 }
 
-/// The events that matter most, in order; the guilty one and the harm always do.
+/// Returns the most relevant events, in order. The decisive event and the failure are always
+/// included.
 pub(super) fn moments(run: &Run, about: &About, guilty: u64, failure: u64) -> Vec<Moment> {
     let from = guilty.min(failure.saturating_sub(MOST_EVENTS));
     let mut walk = run.walk(from);
@@ -59,7 +61,8 @@ pub(super) fn moments(run: &Run, about: &About, guilty: u64, failure: u64) -> Ve
     events.collect()
 }
 
-/// The last event up to the harm in which an attacker sent what was not true.
+/// Returns the last event, up to and including `failure`, in which an attacker sent a false
+/// message.
 pub(super) fn last_lie(run: &Run, failure: u64) -> Option<u64> {
     if !run.latest().is_attacked() {
         return None;
@@ -82,7 +85,7 @@ pub(super) fn last_lie(run: &Run, failure: u64) -> Option<u64> {
     last
 }
 
-/// Of those that matter least, the earliest goes.
+/// Removes the earliest of the events with the lowest weight.
 fn drop_least(chosen: &mut Vec<(u8, Event)>) {
     let least = chosen.iter().enumerate();
     let least = least.min_by_key(|(place, (weight, _))| (*weight, *place));
@@ -91,16 +94,16 @@ fn drop_least(chosen: &mut Vec<(u8, Event)>) {
     }
 }
 
-/// What a story is about.
+/// The term, servers and log entry that a violation involves. Used to score events.
 #[derive(Default)]
 pub(super) struct About {
     /// The term that has two leaders.
     term: Option<Term>,
-    /// The servers that are wrong.
+    /// The servers involved in the violation.
     servers: Vec<ServerId>,
-    /// The entry that is lost, or is another one elsewhere.
+    /// Index of the entry that was lost or that differs between servers.
     index: Option<Index>,
-    /// Whether it is about what a client was told.
+    /// Whether the violation concerns a response to a client.
     client: bool,
 }
 
@@ -144,7 +147,7 @@ impl About {
         }
     }
 
-    /// How much an event matters; nothing when it does not.
+    /// Returns the relevance of `event`, or 0 if it is irrelevant.
     fn weight(&self, event: &Event) -> u8 {
         let notes = event
             .notes

@@ -1,5 +1,8 @@
-//! Some rules prevent no harm, but keep a cluster going: without them nothing is violated,
-//! and something never comes. Whether it should have come is known of their examples only.
+//! Detects stalls caused by disabling a liveness rule.
+//!
+//! Without such a rule no safety property fails, but the cluster stops making progress. Stalls are
+//! detected only in the rule's example scenario, whose expectations define what should have
+//! happened.
 
 use std::sync::Arc;
 
@@ -8,8 +11,11 @@ use raftworks_sim::{Action, Rule, Run, Scenario, Setting, World};
 
 use crate::rules::example;
 
-/// The rule for lack of which a run does not get on, and the last event from which on it
-/// would have helped. Only at the end of the rule's example, and when nothing is violated.
+/// Returns the disabled rule that stalls the run, and the last event at which re-enabling it would
+/// have helped.
+///
+/// Returns `None` unless the run is that rule's example scenario, has reached its end and has no
+/// violations.
 pub(super) fn stuck(run: &Run) -> Option<(Rule, u64)> {
     let scenario = run.scenario();
     let is_over =
@@ -38,7 +44,8 @@ pub(super) fn stuck(run: &Run) -> Option<(Rule, u64)> {
     Some((rule, helps))
 }
 
-/// Whether all comes out that the scenario expects when the rule is back from this moment on.
+/// Returns whether all of the scenario's expectations are met if `rule` is enabled from event index
+/// `moment` onwards.
 fn gets_on(run: &Run, rule: Rule, moment: u64) -> bool {
     let scenario = run.scenario();
     let mut judge = Judge::new(Arc::clone(scenario));

@@ -1,4 +1,4 @@
-//! Each rule that is taken away is told by its example.
+//! Tests that the example scenario of each rule yields a correct counterexample.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use crate::rules::example;
 use crate::run_of;
 use raftworks_sim::{Action, Scenario, Setting, Time};
 
-/// The example of a rule, played to its end.
+/// Runs the example scenario of `rule` to its end.
 fn played(rule: Rule) -> Run {
     let scenario = Arc::new(Scenario::parse(example(rule)).unwrap());
     let (seed, until) = (scenario.seed, scenario.until);
@@ -41,7 +41,8 @@ fn the_example_of_each_rule_tells_its_story_in_every_language() {
     }
 }
 
-/// With the rule back right before the guilty step there is no harm; right after it, there is.
+/// Enabling the rule just before the decisive step prevents the failure. Enabling it just after
+/// does not.
 #[test]
 fn in_the_guilty_step_the_rule_would_have_decided_otherwise() {
     let mut tried = 0;
@@ -76,7 +77,7 @@ fn time_stops_at_the_harm_and_not_at_the_first_property_that_fails() {
     let first = run.world().violations()[0].event;
     let failure = failure(&run).unwrap();
     assert!(first < failure, "two votes come before two leaders");
-    // Known before it is simulated.
+    // The failure is found before the run has been simulated that far.
     let mut early = Run::new(Arc::clone(run.scenario()), run.seed()).with_outline();
     early.seek(first + 1);
     assert_eq!(super::failure(&early), Some(failure));
@@ -86,7 +87,7 @@ fn time_stops_at_the_harm_and_not_at_the_first_property_that_fails() {
 #[test]
 fn what_does_no_harm_stops_nothing() {
     assert_eq!(broken(&run_of("servers 3\n", 1_000_000)), None);
-    // Votes are not saved, and nobody crashes.
+    // Votes are not persisted, but no server crashes.
     let run = run_of("servers 3\nrule save-vote off\n", 1_000_000);
     assert!(!run.world().violations().is_empty());
     assert_eq!(failure(&run), None);
@@ -94,7 +95,7 @@ fn what_does_no_harm_stops_nothing() {
 
 #[test]
 fn what_fails_with_every_rule_kept_is_told_too() {
-    // Two disks that no Raft could have written.
+    // Initial logs that no correct Raft execution can produce.
     let run = run_of("servers 3\nlog 1: 1 2\nlog 2: 2 2\n", 0);
     let story = broken(&run).unwrap();
     assert_eq!(story.headline, "Two servers disagree about entry 1.");

@@ -1,4 +1,4 @@
-//! The search behind `/`: everything that can be done now, and what of it fits some words.
+//! The command palette (`/`): collects all available commands and filters them by a search query.
 
 use raftworks_sim::analysis::causes::Question;
 use raftworks_sim::scenario::parse_action;
@@ -11,7 +11,7 @@ use crate::page::{Change, Room};
 use crate::t;
 use crate::{Selection, scenarios, why, words};
 
-/// Everything that can be found by a few letters at this moment.
+/// Returns every command that the palette can offer for the current state of `run` and `selection`.
 pub fn all(run: &Run, selection: Selection, labs: fn(&World) -> Vec<Offer>) -> Vec<Offer> {
     let mut all = all_named(run, selection, labs);
     if i18n::language() != i18n::Language::English {
@@ -60,7 +60,8 @@ fn all_named(run: &Run, selection: Selection, labs: fn(&World) -> Vec<Offer>) ->
         kind: Kind::Show,
         command: Command::Page(Change::Ask(Some(question))),
     }));
-    // A chapter or a scenario is found by what goes wrong without its rule.
+    // Chapters and scenarios inherit the keywords of their rule, so that a search for a symptom
+    // finds them.
     let shown =
         |key| scenarios::chapter(key).map_or(scenarios::related_rule(key), scenarios::shown_rule);
     all.extend(scenarios::LIST.iter().map(|file| Offer {
@@ -74,7 +75,7 @@ fn all_named(run: &Run, selection: Selection, labs: fn(&World) -> Vec<Offer>) ->
     all
 }
 
-/// What the controls of the whole cluster do at a click, such as partitions.
+/// Returns the enabled buttons among the cluster-wide controls, such as preset partitions.
 fn of_cluster(run: &Run) -> Vec<Offer> {
     let groups = controls(run, Selection::Cluster, Scope::default()).into_iter();
     let all = groups.flat_map(|group| group.controls);
@@ -89,12 +90,12 @@ fn of_cluster(run: &Run) -> Vec<Offer> {
         }),
         _ => None,
     });
-    // Whatever is always there has a key.
+    // Healing is already a global command with a keyboard shortcut.
     let known = Command::Act(vec![Action::Heal]);
     buttons.filter(|offer| offer.command != known).collect()
 }
 
-/// Takes a rule away, or puts it back. It is found by what goes wrong without it.
+/// Returns the command that toggles `rule`. Its keywords are the symptoms of disabling the rule.
 fn of_rule(world: &World, rule: Rule) -> Offer {
     let text = words::rule_text(rule);
     let kept = world.settings().options.rules.keep(rule);
@@ -112,11 +113,12 @@ fn of_rule(world: &World, rule: Rule) -> Offer {
     }
 }
 
-/// The most that is shown of what was found.
+/// Maximum number of search results.
 const MOST_FOUND: usize = 60;
 
-/// The commands that have all of these words in their name, or in what people would call
-/// them. What is an action of the scenario language can be done, too.
+/// Returns the items whose label or keywords contain every word of `query`, ignoring case.
+///
+/// If `query` parses as an action of the scenario language, that action is the first result.
 pub fn found(offers: &[Offer], typed: &str) -> Vec<Offer> {
     let wanted = i18n::fold_case(typed.trim());
     let fits = |offer: &Offer| {
@@ -124,16 +126,17 @@ pub fn found(offers: &[Offer], typed: &str) -> Vec<Offer> {
         let mut parts = wanted.split_whitespace();
         parts.all(|word| known.iter().any(|text| text.contains(word)))
     };
-    // There are many rules: they wait until something is typed.
+    // Rules are too numerous to list for an empty query.
     let listed = |offer: &Offer| !wanted.is_empty() || offer.kind != Kind::BreakIt;
     let fitting = offers.iter().filter(|offer| listed(offer) && fits(offer));
     let mut found: Vec<Offer> = fitting.cloned().collect();
-    // Whoever types a symptom wants it explained, and Enter must not do it to their cluster.
+    // If the query looks like a symptom, rank explanations above actions, so that pressing Enter
+    // does not inject the fault into the user's cluster.
     let is_named =
         |offer: &Offer| offer.kind == Kind::Do && i18n::fold_case(&offer.name).contains(&wanted);
     let is_explained = |offer: &Offer| matches!(offer.command, Command::Scenario(_));
     let is_symptom = found.iter().any(is_explained) && !found.iter().any(is_named);
-    // Of each kind, names that begin with what was typed come first.
+    // Within each category, labels that start with the query come first.
     found.sort_by_key(|offer| {
         let begins = i18n::fold_case(&offer.name).starts_with(&wanted);
         (is_symptom && offer.kind == Kind::Do, offer.kind, !begins)

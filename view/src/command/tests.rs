@@ -1,4 +1,4 @@
-//! What is offered is found by the words people use, and can be done.
+//! Tests that commands can be found by common search terms and that offered commands succeed.
 
 use super::*;
 use crate::command_name;

@@ -1,5 +1,7 @@
-//! What can be done to a client: the reader's own now; the others act by themselves as
-//! they were told from the start.
+//! Controls for a selected client.
+//!
+//! Client 0 belongs to the user, and its controls act immediately. The other clients generate a
+//! workload defined by the scenario, so changing their settings restarts the run.
 
 use raftworks_sim::scenario::{Percent, Us};
 use raftworks_sim::{Action, ClientSettings, ReadMode, Run, Span, Spread};
@@ -29,15 +31,15 @@ pub(super) fn groups(run: &Run, id: u32) -> Vec<Group> {
     vec![group(Some(Topic::Setup), true, controls)]
 }
 
-/// A client that acts by itself, and how.
+/// A workload client and its current settings.
 struct Client {
     id: u32,
     now: ClientSettings,
 }
 
 impl Client {
-    /// The client acts as it does now but for one thing. Where another value can be typed,
-    /// this is the word before it in the scenario language.
+    /// Returns an effect that restarts the run with `change` applied to this client. `keyword`
+    /// precedes the value in the scenario language, and is empty if the value cannot be typed.
     fn with(&self, word: &'static str, change: impl FnOnce(&mut ClientSettings)) -> Effect {
         let mut settings = self.now;
         change(&mut settings);
@@ -59,7 +61,7 @@ impl Client {
         Control::slider(id, Percent(now_ppm).to_string(), &shares, change)
     }
 
-    /// One of some values, which are called so.
+    /// Builds a drop-down from `(value, key, label)` triples.
     fn select<T: Copy + PartialEq>(
         &self,
         id: ControlId,
@@ -77,7 +79,8 @@ impl Client {
         Control::select(id, key, values.iter().map(choice).collect())
     }
 
-    /// When it asks.
+    /// Returns the controls for the request rate: open or closed loop, pause, and outstanding
+    /// requests.
     fn rhythm(&self, round_trip_us: u64) -> Vec<Control> {
         const OUTSTANDING: u32 = 8;
         let now = &self.now;
@@ -111,7 +114,8 @@ impl Client {
         controls
     }
 
-    /// What it asks for. What is no read and no compare-and-set is a write.
+    /// Returns the controls for the operation mix and the keys. Any request that is neither a read
+    /// nor a compare-and-set is a write.
     fn requests(&self) -> [Control; 5] {
         let now = &self.now;
         let modes = [
@@ -161,7 +165,8 @@ impl Client {
         ]
     }
 
-    /// What it does without an answer, and with a good one.
+    /// Returns the controls for the request timeout, retries, duplicate requests and abandoned
+    /// requests.
     fn patience(&self) -> [Control; 4] {
         let now = &self.now;
         let timeouts = [50, 100, 200, 400, 1_000, 5_000].map(|ms| Us(ms * 1_000));

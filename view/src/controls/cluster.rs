@@ -1,5 +1,4 @@
-//! What can be done to the whole cluster: its links, who hears whom, all timers, all
-//! disks and clocks, and what is so from the start.
+//! Cluster-wide controls: partitions, links, election timers, disks, clocks and the initial setup.
 
 use raftworks_sim::{Action, ClockFault, Fault, Host, Run, Selector, ServerId, Shape, World};
 
@@ -20,7 +19,7 @@ pub(super) fn groups(run: &Run) -> Vec<Group> {
     ]
 }
 
-/// Who hears whom.
+/// Returns the buttons that partition and heal the network.
 fn partitions(world: &World) -> Vec<Control> {
     use Selector::{All, Leader, Majority, Newest, Rest};
     let led = world.leader().is_some();
@@ -46,7 +45,8 @@ fn partitions(world: &World) -> Vec<Control> {
     ]
 }
 
-/// Whether the leader still reaches enough voters, both ways.
+/// Counts the running voters that have a two-way link to the leader, for comparison with the commit
+/// quorum.
 fn reach(world: &World) -> Consequence {
     let view = members(world);
     let needs = view.quorums.commit;
@@ -70,7 +70,8 @@ fn reach(world: &World) -> Consequence {
     }
 }
 
-/// Election timeouts that end together, or far apart: clocks jump.
+/// Returns the buttons that synchronize or stagger the election timers by making clocks jump, and
+/// one that starts an election on every server.
 fn timers(world: &World) -> Vec<Control> {
     let mut waiting: Vec<(ServerId, u64)> = world
         .hosts()
@@ -91,7 +92,8 @@ fn timers(world: &World) -> Vec<Control> {
     ]
 }
 
-/// How long a server still waits before it starts an election.
+/// Returns the server's id and the time left on its election timer, or `None` if that timer is not
+/// running.
 fn left_us(world: &World, host: &Host) -> Option<(ServerId, u64)> {
     let waits = host.is_up() && !host.is_paused() && !host.leads();
     let timer = host.node().timer().filter(|_| waits)?;
@@ -99,7 +101,8 @@ fn left_us(world: &World, host: &Host) -> Option<(ServerId, u64)> {
     Some((host.id(), timer.0.saturating_sub(now.0)))
 }
 
-/// How clocks must jump, so that each server waits as long as it should.
+/// Returns the clock jumps that leave the `i`-th server in `waiting` with `target_us(i)` on its
+/// election timer.
 fn jumps(waiting: &[(ServerId, u64)], wanted_us: impl Fn(u64) -> u64) -> Effect {
     let jump = |(&(id, left_us), place): (&(ServerId, u64), u64)| {
         let wanted_us = wanted_us(place);

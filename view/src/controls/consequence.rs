@@ -1,158 +1,162 @@
-//! What follows from a setting, in numbers: the words make a sentence of it.
+//! Computes the practical effect of a control's value, which is shown as a hint next to the
+//! control.
 //!
-//! Most of it comes down to three spans: how long a message and its answer travel, how
-//! long a disk writes, and how long a server waits before it starts an election (§5.6:
-//! broadcastTime ≪ electionTimeout).
+//! Most hints compare three durations: the network round trip, a disk write and the election
+//! timeout (§5.6: `broadcastTime ≪ electionTimeout`). This module produces only the numbers, which
+//! are localized separately.
 
 use raftworks_sim::{LinkSettings, Rhythm, Setting, Span, World};
 
 use super::DiskCondition;
 
-/// What follows from the value of a control.
+/// The practical effect of a control's current value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Consequence {
-    /// How a round trip compares with the shortest election timeout.
+    /// The round-trip time compared with the minimum election timeout.
     RoundTrip {
-        /// The longest way there and back, and a write between.
+        /// The longest round trip, including one disk write, in microseconds.
         us: u64,
-        /// The shortest election timeout.
+        /// The minimum election timeout.
         shortest_us: u64,
     },
-    /// Chances that heartbeats miss, in parts per million.
+    /// The probability that a follower misses heartbeats.
     Missing {
-        /// Of one heartbeat.
+        /// Probability of missing a single heartbeat, in parts per million.
         one_ppm: u32,
-        /// How many are sent within the shortest election timeout.
+        /// Number of heartbeats sent within the minimum election timeout.
         fit: u64,
-        /// Of all of these.
+        /// Probability of missing all of those heartbeats, in parts per million.
         all_ppm: u32,
-        /// Whether they arrive, and are thrown away.
+        /// Whether the messages are discarded as corrupt rather than lost in transit.
         damaged: bool,
     },
-    /// How far apart messages are sent that may overtake one another.
+    /// Messages can be reordered.
     Overtakes {
-        /// In microseconds.
+        /// The largest gap between two sends that can still be reordered, in microseconds.
         us: u64,
     },
-    /// Some messages come late.
+    /// Some messages are delayed far beyond the usual latency.
     Late {
-        /// How many, in parts per million.
+        /// Fraction of messages that are delayed, in parts per million.
         ppm: u32,
-        /// By how much at most.
+        /// The maximum extra delay.
         by_us: u64,
-        /// The shortest election timeout.
+        /// The minimum election timeout.
         shortest_us: u64,
     },
-    /// Some messages come twice.
+    /// Some messages are duplicated.
     Twice {
-        /// How many, in parts per million.
+        /// Fraction of messages that are duplicated, in parts per million.
         ppm: u32,
     },
-    /// How long a message takes to leave.
+    /// The time needed to transmit a message at the link's bandwidth.
     Leaves {
-        /// One of a hundred bytes; none, if that takes no time.
+        /// Transmission time of 100 bytes, in microseconds, or `None` if bandwidth is unlimited.
         us: Option<u64>,
-        /// The shortest election timeout.
+        /// The minimum election timeout.
         shortest_us: u64,
     },
-    /// How many messages fit on a link, 0 for any number.
+    /// A limit on the number of messages in flight on a link.
     Capacity {
-        /// So many.
+        /// The limit, or 0 for unlimited.
         most: u32,
     },
-    /// A link that comes and goes.
+    /// A link goes down periodically.
     Flaps {
-        /// How long it is down each time.
+        /// Duration of each outage.
         down_us: u64,
-        /// The shortest election timeout.
+        /// The minimum election timeout.
         shortest_us: u64,
     },
-    /// How long a commitment takes, and a vote.
+    /// The effect of disk latency on commits and votes.
     Writes {
-        /// The longest write.
+        /// The longest disk write, in microseconds.
         us: u64,
-        /// The longest round trip with that write.
+        /// The longest round trip, including that write.
         commit_us: u64,
-        /// The shortest election timeout.
+        /// The minimum election timeout.
         shortest_us: u64,
     },
-    /// What a disk does.
+    /// The condition of a disk.
     Disk(DiskCondition),
-    /// How long a server takes for each message.
+    /// A server needs time to process each message.
     Slow {
-        /// In microseconds.
+        /// Processing time per message, in microseconds.
         us: u64,
     },
-    /// How long election timeouts last by another clock.
+    /// The effect of a clock's rate on the election timeout.
     Clock {
-        /// The shortest, for everybody else; none for a clock that stands still.
+        /// The minimum election timeout in true time, or `None` if the clock is stopped.
         timeout_us: Option<u64>,
-        /// How often heartbeats come.
+        /// The heartbeat interval.
         heartbeat_us: u64,
-        /// The bound within which leases hold, and by how much clocks differ, in
-        /// parts per million, if there are leases and they differ by more.
+        /// The lease drift bound and the actual drift, in parts per million. Set only if leases are
+        /// enabled and the drift exceeds the bound.
         beyond_ppm: Option<(u32, u32)>,
     },
-    /// How many heartbeats fit into the shortest election timeout.
+    /// The heartbeat interval compared with the minimum election timeout.
     Fit {
-        /// So many.
+        /// Number of heartbeats sent within the minimum election timeout.
         fit: u64,
     },
-    /// How far timeouts lie apart, in round trips.
+    /// The width of the election timeout range compared with the round-trip time.
     Spread {
-        /// The longest less the shortest.
+        /// The maximum timeout minus the minimum, in microseconds.
         us: u64,
-        /// How often a round trip fits into that.
+        /// Number of round trips that fit into that width.
         times: u64,
     },
-    /// How long a lease lasts.
+    /// The duration of a leader lease.
     Lease {
-        /// In microseconds; none without leases.
+        /// The duration in microseconds, or `None` if leases are disabled.
         us: Option<u64>,
-        /// How long its quorum takes to renew it.
+        /// The time needed to renew the lease with a quorum.
         round_trip_us: u64,
-        /// By how much clocks differ, if that is more than the bound allows.
+        /// The drift bound and the actual drift, in parts per million, if the drift exceeds the
+        /// bound.
         beyond_ppm: Option<(u32, u32)>,
     },
-    /// How many entries can reach a follower in a second.
+    /// The maximum replication throughput to one follower.
     Entries {
-        /// So many.
+        /// Entries per second.
         per_second: u64,
     },
-    /// How soon candidates try again.
+    /// The delay before a candidate retries an election.
     Again {
-        /// At the soonest; none when it is as before.
+        /// The minimum delay in microseconds, or `None` if candidates use the normal election
+        /// timeout.
         us: Option<u64>,
-        /// How long a round trip takes.
+        /// The round-trip time.
         round_trip_us: u64,
     },
-    /// How much a client asks.
+    /// The request rate of a client.
     Asks {
-        /// How many requests in ten seconds, at most.
+        /// Estimated maximum number of requests in ten seconds.
         in_ten_seconds: u64,
     },
-    /// There is no leader to reach anybody.
+    /// There is no leader whose connectivity could be reported.
     NobodyLeads,
-    /// Whom a leader reaches.
+    /// The leader's connectivity compared with the commit quorum.
     Reach {
-        /// The leader.
+        /// The leader's id.
         leader: u64,
-        /// How many voters it reaches both ways, itself included.
+        /// Number of voters that have a two-way link to the leader, including the leader.
         reaches: usize,
-        /// How many of them commit an entry.
+        /// Size of the commit quorum.
         needs: usize,
     },
 }
 
 const MILLION: u64 = 1_000_000;
-/// The bytes of a message with an entry or two.
+/// Approximate size of a message that carries one or two entries.
 const MESSAGE_BYTES: u64 = 100;
 
 fn shortest(world: &World) -> u64 {
     world.settings().election_timeout.min_us
 }
 
-/// The longest that a span usually is: a log-normal one is twice as long now and then.
+/// Returns a practical upper bound for a delay. A log-normal delay occasionally reaches twice its
+/// nominal maximum.
 fn longest(span: Span) -> u64 {
     match span.shape {
         raftworks_sim::Distribution::LogNormal => span.max_us * 2,
@@ -160,7 +164,7 @@ fn longest(span: Span) -> u64 {
     }
 }
 
-/// The slowest link of all.
+/// Returns the highest one-way latency of any link, including jitter.
 fn slowest_link(world: &World) -> u64 {
     let hosts = || world.hosts().iter();
     let links = hosts().flat_map(|a| hosts().filter_map(move |b| world.link(a.id(), b.id())));
@@ -179,13 +183,13 @@ fn slowest_disk(world: &World) -> u64 {
         .unwrap_or(0)
 }
 
-/// The longest that a request, its write and the answer usually take.
+/// Returns a practical upper bound for a request, its disk write and the response.
 pub(super) fn round_trip_us(world: &World) -> u64 {
     2 * slowest_link(world) + slowest_disk(world)
 }
 
-/// By how much the fastest clock outruns the slowest, in parts per million, when that
-/// is more than the leases allow for: the bound, and the difference.
+/// Returns the lease drift bound and the drift between the fastest and slowest clocks, both in
+/// parts per million, if the drift exceeds the bound.
 fn beyond(world: &World) -> Option<(u32, u32)> {
     let bound = world.settings().options.lease_drift_ppm?;
     let rates = || {
@@ -203,7 +207,7 @@ fn beyond(world: &World) -> Option<(u32, u32)> {
     (differs > bound).then_some((bound, differs))
 }
 
-/// A chance to the power of a number, in parts per million.
+/// Raises a probability, given in parts per million, to a power. The exponent is capped at 64.
 fn power(ppm: u32, times: u64) -> u32 {
     let mut all = MILLION;
     for _ in 0..times.min(64) {
@@ -277,7 +281,7 @@ impl Consequence {
         }
     }
 
-    /// What follows from one of the library's settings, as it is now.
+    /// Returns the consequence of a Raft option's current value, if the option has one.
     pub(super) fn setting(world: &World, setting: &Setting) -> Option<Consequence> {
         let settings = world.settings();
         let round_trip_us = round_trip_us(world);
@@ -325,7 +329,8 @@ impl Consequence {
         })
     }
 
-    /// Whether the reader should look twice: what most people want does not happen.
+    /// Returns whether the value is likely to cause problems, so that the hint should be shown as a
+    /// warning.
     pub fn warns(&self) -> bool {
         match *self {
             Consequence::RoundTrip { us, shortest_us }
@@ -371,7 +376,7 @@ impl Consequence {
     }
 }
 
-/// How many requests a client makes in ten seconds at most, with such a wait for each.
+/// Estimates a client's request rate from its pause and the round-trip time.
 pub(super) fn pace(settings: &raftworks_sim::ClientSettings, round_trip_us: u64) -> Consequence {
     let pause = settings.pause.min_us.midpoint(settings.pause.max_us);
     let each = match settings.open {

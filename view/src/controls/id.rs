@@ -3,7 +3,7 @@
 /// Defines [`ControlId`] from a table of variants and their keys in the DOM.
 macro_rules! controls {
     ($($Id:ident = $key:literal,)*) => {
-        /// Which control it is.
+        /// Identifier of a control.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
         #[expect(missing_docs, reason = "the words say what each is")]
         pub enum ControlId {
@@ -11,10 +11,10 @@ macro_rules! controls {
         }
 
         impl ControlId {
-            /// All of them.
+            /// All control ids.
             pub const ALL: &[ControlId] = &[$(ControlId::$Id,)*];
 
-            /// What it is called in the page's elements.
+            /// Returns the key that identifies the control in the DOM.
             pub fn key(self) -> &'static str {
                 match self {
                     $(ControlId::$Id => $key,)*

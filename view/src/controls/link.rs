@@ -1,4 +1,5 @@
-//! What can be done to links: one direction, both, or all of them.
+//! Controls for network links. They apply to one direction, both directions or every link in the
+//! cluster.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -11,31 +12,31 @@ use raftworks_sim::{
 use super::{Choice, Consequence, Control, ControlId, Effect, Group, Topic, common, group, ids};
 use crate::words;
 
-/// How a link comes and goes, unless the reader says otherwise.
+/// Default duty cycle of a flapping link.
 pub(super) const RHYTHM: Rhythm = Rhythm {
     period_us: 400_000,
     up_ppm: 500_000,
 };
 
-/// Which links the sliders of a selected link change.
+/// The set of links that the controls of a selected link apply to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Scope {
-    /// From the first end to the second.
+    /// The direction from the first endpoint to the second.
     #[default]
     There,
-    /// From the second to the first.
+    /// The direction from the second endpoint to the first.
     Back,
-    /// Both.
+    /// Both directions.
     Both,
-    /// All links of the cluster.
+    /// Every link in the cluster.
     All,
 }
 
-/// All scopes.
+/// All link scopes.
 pub const SCOPES: [Scope; 4] = [Scope::There, Scope::Back, Scope::Both, Scope::All];
 
 impl Scope {
-    /// Tells it from the others on the page.
+    /// Returns the key that identifies the scope in the DOM.
     pub fn key(self) -> &'static str {
         match self {
             Scope::There => "there",
@@ -46,7 +47,7 @@ impl Scope {
     }
 }
 
-/// Links, and the ends by which actions name them.
+/// A set of links, and the `(from, to)` selectors that address them in actions.
 pub(super) struct Links<'a> {
     links: Vec<&'a Link>,
     ends: Vec<(Selector, Selector)>,
@@ -78,7 +79,7 @@ pub(super) fn groups(world: &World, a: ServerId, b: ServerId, scope: Scope) -> V
     ]
 }
 
-/// All links.
+/// Returns every link between two different servers.
 pub(super) fn all(world: &World) -> Links<'_> {
     let pairs = ids(world).flat_map(|from| ids(world).map(move |to| (from, to)));
     let pairs = pairs.filter(|(from, to)| from != to);
@@ -90,7 +91,7 @@ pub(super) fn all(world: &World) -> Links<'_> {
     }
 }
 
-/// Whether messages pass in one direction.
+/// Returns the cut/restore and clog/unclog buttons for one direction.
 fn passing(world: &World, link: &Links<'_>, (from, to): (ServerId, ServerId)) -> [Control; 2] {
     let now = world.now();
     let stopped = |link: &&Link| link.is_cut(now) || link.flaps.is_some();
@@ -121,7 +122,7 @@ fn passing(world: &World, link: &Links<'_>, (from, to): (ServerId, ServerId)) ->
 }
 
 impl Links<'_> {
-    /// An action for each of the pairs of ends.
+    /// Returns an effect that applies `action` to each pair of endpoints.
     fn each(&self, action: impl Fn(Selector, Selector) -> Action) -> Effect {
         let ends = self.ends.iter().cloned();
         Effect::Act(ends.map(|(from, to)| action(from, to)).collect())
@@ -131,7 +132,7 @@ impl Links<'_> {
         self.each(|from, to| Action::SetLink { from, to, change })
     }
 
-    /// A slider that shows this value of all of them.
+    /// Builds a slider for one setting. It shows the value that the links share, if they agree.
     fn slider<T: Display + Copy>(
         &self,
         id: ControlId,
@@ -143,7 +144,7 @@ impl Links<'_> {
         Control::slider(id, now, values, |value| self.change(change(value)))
     }
 
-    /// The settings that are worst of all of them, one by one.
+    /// Returns the worst value of each setting across the links, or `None` if there are no links.
     fn worst(&self) -> Option<LinkSettings> {
         let narrower = |a: u64, b: u64| if a == 0 || b == 0 { a.max(b) } else { a.min(b) };
         let all = self.links.iter().map(|link| link.settings);
@@ -165,7 +166,7 @@ impl Links<'_> {
     }
 }
 
-/// How messages are treated.
+/// Returns the controls for latency, loss, bandwidth and the other link settings.
 pub(super) fn settings(world: &World, some: &Links<'_>) -> Vec<Control> {
     let Some(worst) = some.worst() else {
         return Vec::new();
@@ -187,7 +188,7 @@ pub(super) fn settings(world: &World, some: &Links<'_>) -> Vec<Control> {
     controls
 }
 
-/// What can happen to a message, and how often.
+/// Returns the sliders for the probabilities of loss, duplication and corruption.
 fn chances(world: &World, some: &Links<'_>, worst: &LinkSettings) -> [Control; 3] {
     let chances = [0, 1, 2, 5, 10, 20, 30, 50, 70, 90, 100].map(|n| Percent(n * 10_000));
     let unchanged = LinkChange::default;
@@ -225,7 +226,7 @@ fn chances(world: &World, some: &Links<'_>, worst: &LinkSettings) -> [Control; 3
     ]
 }
 
-/// How many messages take longer, and by how much.
+/// The fraction of messages that are delayed, in parts per million, and their extra delay.
 #[derive(Clone, Copy)]
 struct Stragglers(u32, Span);
 
@@ -235,7 +236,7 @@ impl Display for Stragglers {
     }
 }
 
-/// What makes messages late: by chance, or because there is no room.
+/// Returns the sliders for jitter, stragglers, bandwidth and capacity.
 fn delays(world: &World, some: &Links<'_>, worst: &LinkSettings) -> [Control; 4] {
     let unchanged = LinkChange::default;
     let jitter = |Us(us)| LinkChange {
@@ -291,7 +292,7 @@ fn delays(world: &World, some: &Links<'_>, worst: &LinkSettings) -> [Control; 4]
     ]
 }
 
-/// Links as most scenarios have them.
+/// Returns a change that resets every link setting to its default.
 fn plain() -> LinkChange {
     let plain = LinkSettings::default();
     LinkChange {
@@ -306,7 +307,7 @@ fn plain() -> LinkChange {
     }
 }
 
-/// How long messages travel: by which model, and how long.
+/// Returns the latency slider and the drop-down for its distribution.
 fn latency(world: &World, some: &Links<'_>, worst: Span) -> Vec<Control> {
     let latency = |span| {
         some.change(LinkChange {
@@ -335,14 +336,14 @@ fn latency(world: &World, some: &Links<'_>, worst: Span) -> Vec<Control> {
     ]
 }
 
-/// How latencies are drawn.
+/// The distribution from which message latencies are sampled.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LatencyModel {
-    /// Always the same.
+    /// A fixed latency.
     Constant,
-    /// Anything between two bounds.
+    /// Uniform between two bounds.
     Uniform,
-    /// Mostly near the middle, sometimes far above.
+    /// Log-normal: usually near the median, with a long tail.
     LogNormal,
 }
 
@@ -361,8 +362,7 @@ impl LatencyModel {
         }
     }
 
-    /// A span of this model around this centre: a fifth of it to either side, or, of a
-    /// log-normal one, a half.
+    /// Returns a distribution of this kind around `centre_us`: ±20% if uniform, ±50% if log-normal.
     fn around(self, centre_us: u64) -> Span {
         let fifth = centre_us / 5;
         match self {

@@ -1,11 +1,11 @@
-//! What can be done to a message.
+//! Controls for a selected in-flight message.
 
 use raftworks_sim::scenario::Us;
 use raftworks_sim::{Action, Fault, MessageId, World};
 
 use super::{Control, ControlId, Group, group};
 
-/// The delay that is offered.
+/// Default value of the delay field.
 const DELAY_US: u64 = 50_000;
 
 pub(super) fn groups(world: &World, id: MessageId) -> Vec<Group> {

@@ -1,9 +1,9 @@
-//! Everything that can be done to what is selected, as controls: which stands where, what
-//! its value is now, what each of its values does, and what follows from it.
+//! View models for the buttons, sliders and other controls that act on the current selection.
 //!
-//! The page draws these and knows nothing of Raft. `server`, `link`, `message`, `client`
-//! and `cluster` say what there is, `options` does so for the options of Raft, `id` names
-//! it, `consequence` computes what follows, and `setup` changes what is so from the start.
+//! Each [`Control`] carries its label, its current value, the [`ControlEffect`] of every value it
+//! offers, and an optional hint about the [`Consequence`] of the current value. The front end can
+//! therefore render controls without knowing anything about Raft. [`controls()`] returns the
+//! controls for a selection, and [`options()`] those for the Raft options.
 
 mod client;
 mod cluster;
@@ -31,54 +31,55 @@ pub use setup::SetupChange;
 
 use super::Selection;
 
-/// Where a value of a link, a disk or a clock is not the same everywhere.
+/// The value shown when the selected links, disks or clocks have different values.
 pub const MIXED: &str = "";
 
-/// A control, and what it does.
+/// A button, checkbox, drop-down, input field or slider.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Control {
-    /// Tells it from the others on the page; tests and styles find it by this.
+    /// Key that identifies the control in the DOM, for tests and style sheets.
     pub key: String,
-    /// What it is called.
+    /// The visible label.
     pub label: String,
-    /// What it does, in a few words.
+    /// Short description, used as a tooltip.
     pub title: &'static str,
-    /// What people type to find it, besides its name.
+    /// Additional search keywords.
     pub also: &'static str,
-    /// How it is used.
+    /// The kind of widget, with its values and effects.
     pub input: Input,
-    /// Whether it can be used now. What cannot keeps its place.
+    /// Whether the control can be used now. A disabled control is still shown.
     pub enabled: bool,
-    /// What follows from its value.
+    /// Hint about the effect of the current value.
     pub consequence: Option<Consequence>,
 }
 
-/// How a control is used.
+/// The kind of widget that a [`Control`] uses.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Input {
-    /// It is pressed.
+    /// A push button.
     Button(Effect),
-    /// It is pressed, with a value in a field: this one, unless the reader types another.
+    /// A button with a text field. The choice holds the default value, which the user can
+    /// overwrite.
     Field(Choice),
-    /// It is on or off.
+    /// A checkbox.
     Checkbox {
-        /// What it is now.
+        /// Whether the box is checked.
         on: bool,
-        /// What a click does.
+        /// The effect of clicking it.
         toggle: Effect,
     },
-    /// One of some values.
+    /// A drop-down list.
     Select {
-        /// The one that it is now.
+        /// The current value.
         now: String,
-        /// All of them.
+        /// The available values.
         choices: Vec<Choice>,
     },
-    /// It is moved through some values; any other can be typed.
+    /// A slider with preset values. The user can also type any other value.
     Slider {
-        /// The value now.
+        /// The current value.
         now: String,
-        /// Those that it is moved through, in order.
+        /// The preset values, in slider order.
         choices: Vec<Choice>,
     },
 }
@@ -86,55 +87,55 @@ pub enum Input {
 /// A value that a control offers.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Choice {
-    /// As the scenario language writes it, and a reader types it: `5ms`.
+    /// The value in scenario syntax, as the user would type it, such as `5ms`.
     pub value: String,
-    /// What it is called.
+    /// The visible label.
     pub name: String,
-    /// What choosing it does.
+    /// The effect of choosing this value.
     pub effect: Effect,
 }
 
-/// What a control does.
+/// The effect of using a control.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Effect {
-    /// Actions of this run, one after the other.
+    /// Applies these actions to the current run, in order.
     Act(Vec<Action>),
-    /// The same seed and actions are played again with another start, beside this run.
+    /// Replays the same seed and actions with a changed setup, as a new branch.
     Restart(SetupChange),
 }
 
-/// Controls that belong together.
+/// A group of related controls.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Group {
-    /// What they are about; the first ones of a thing have no heading.
+    /// The group's heading. The primary controls of a selection have none.
     pub topic: Option<Topic>,
-    /// Whether they are shown before anybody asks.
+    /// Whether the group is expanded by default.
     pub open: bool,
-    /// The controls.
+    /// The controls, in display order.
     pub controls: Vec<Control>,
 }
 
-/// What a group of controls is about.
+/// The heading of a group of controls.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Topic {
-    /// How links treat messages.
+    /// Link settings, such as latency and loss.
     Network,
-    /// Who hears whom.
+    /// Network partitions.
     Partitions,
-    /// Crashes of other kinds, and what is on the disk.
+    /// Crashes with partial writes, backups and data loss.
     Damage,
-    /// How the disk writes, and how quick the server is.
+    /// Disk faults, disk latency and processing speed.
     Disk,
-    /// The clock.
+    /// Clock rate and clock jumps.
     Clock,
-    /// Election timeouts of all servers.
+    /// The election timers of all servers.
     Timers,
-    /// What is so from the start.
+    /// The initial setup, which takes a restart to change.
     Setup,
 }
 
 impl Topic {
-    /// Tells it from the others on the page.
+    /// Returns the key that identifies the topic in the DOM.
     pub fn key(self) -> &'static str {
         match self {
             Topic::Network => "network",
@@ -149,7 +150,8 @@ impl Topic {
 }
 
 impl Effect {
-    /// The same from the start: what cannot change later, and any option of Raft.
+    /// Returns the equivalent change to the initial setup. Only restarts and changes to a single
+    /// Raft option have one.
     pub fn from_start(&self) -> Option<SetupChange> {
         match self {
             Effect::Restart(change) => Some(*change),
@@ -168,7 +170,7 @@ impl From<Action> for Effect {
 }
 
 impl Choice {
-    /// A value that is called as the language writes it.
+    /// Creates a choice whose label is its value.
     fn new(value: impl Display, effect: Effect) -> Choice {
         let value = value.to_string();
         Choice {
@@ -178,14 +180,14 @@ impl Choice {
         }
     }
 
-    /// What another value does that the reader typed.
+    /// Returns this choice's effect with its value replaced by one that the user typed.
     fn typed(&self, value: &str) -> Result<Effect, ParseError> {
         let actions = match &self.effect {
             Effect::Restart(change) => return change.typed(value).map(Effect::Restart),
             Effect::Act(actions) => actions,
         };
         let actions = actions.iter().map(|action| {
-            // It takes the place of this one, at the end of the line.
+            // The value ends the action's text form, so replace that suffix and parse it again.
             let line = action.to_string();
             let begin = line.strip_suffix(&self.value).unwrap_or(&line);
             parse_action(&format!("{begin}{value}"))
@@ -241,7 +243,7 @@ impl Control {
         self
     }
 
-    /// The values that it offers; a button and a checkbox have none.
+    /// Returns the values that the control offers. Buttons and checkboxes have none.
     pub fn choices(&self) -> &[Choice] {
         match &self.input {
             Input::Button(_) | Input::Checkbox { .. } => &[],
@@ -250,7 +252,11 @@ impl Control {
         }
     }
 
-    /// What a value does: one that it offers, or one that the reader typed.
+    /// Returns the effect of `value`, which is either one of the choices or typed by the user.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a typed value is not valid scenario syntax for this control.
     pub fn effect_of(&self, value: &str) -> Result<Effect, ParseError> {
         let choices = self.choices();
         let offered = choices.iter().find(|choice| choice.value == value);
@@ -265,15 +271,15 @@ impl Control {
     }
 }
 
-/// The value that all of these have, or [`MIXED`].
+/// Returns the value that all items share, or [`MIXED`] if they differ.
 fn common<T: ToString>(mut all: impl Iterator<Item = T>) -> String {
     let first = all.next().map_or(String::new(), |first| first.to_string());
     let same = all.all(|other| other.to_string() == first);
     if same { first } else { MIXED.to_owned() }
 }
 
-/// Everything that can be done to what is selected. A link's controls are about one
-/// direction, both, or all links.
+/// Returns the controls for `selection`. If a link is selected, `scope` determines which links its
+/// settings apply to.
 pub fn controls(run: &Run, selection: Selection, scope: Scope) -> Vec<Group> {
     let world = run.world();
     match selection {
@@ -301,7 +307,8 @@ fn ids(world: &World) -> impl Iterator<Item = ServerId> + '_ {
     world.hosts().iter().map(raftworks_sim::Host::id)
 }
 
-/// The values of a slider with the one that it has now among them, and its place.
+/// Returns a slider's values and the index of `current` among them. If `current` is not a preset,
+/// it is inserted according to its magnitude.
 pub fn place_among(now: &str, choices: &[Choice]) -> (Vec<String>, usize) {
     let mut values: Vec<String> = choices.iter().map(|choice| choice.value.clone()).collect();
     if let Some(place) = values.iter().position(|value| value == now) {
@@ -313,7 +320,8 @@ pub fn place_among(now: &str, choices: &[Choice]) -> (Vec<String>, usize) {
     (values, place)
 }
 
-/// How large a value is, by the first number in it: enough to put it in its place.
+/// Estimates the magnitude of a value from its first number and unit. This is only precise enough
+/// for ordering.
 fn size_of(value: &str) -> u64 {
     let start = value.find(|c: char| c.is_ascii_digit());
     let Some(rest) = start.and_then(|start| value.get(start..)) else {

@@ -1,4 +1,4 @@
-//! The options of Raft as controls, in groups.
+//! Controls for the Raft options, such as pre-vote and the heartbeat interval, grouped by topic.
 
 use raftworks_sim::{
     Action, Backoff, ClusterSettings, Host, LIMITS, Limit, PROTECTIONS, ServerId, Setting, Span,
@@ -9,33 +9,33 @@ use super::{Choice, Consequence, Control, Input};
 use crate::t;
 use crate::words;
 
-/// An option, and what it is good for.
+/// A Raft option with its control and description.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct OptionView {
-    /// Which one, with its value now.
+    /// The option and its current value.
     pub setting: Setting,
-    /// Its control.
+    /// The control that changes the option.
     pub control: Control,
-    /// What it is good for.
+    /// Description of the option's purpose.
     pub purpose: &'static str,
 }
 
-/// What a group of options is about.
+/// The heading of a group of Raft options.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OptionGroup {
-    /// When and how servers ask for votes.
+    /// Election behavior and timing.
     Elections,
-    /// How entries travel, and how members join.
+    /// Log replication and catch-up of new members.
     Replication,
-    /// Snapshots, and reads beside the log.
+    /// Snapshots, and reads that bypass the log.
     SnapshotsAndReads,
-    /// Who should lead.
+    /// Per-server leadership priorities.
     Priorities,
-    /// Bounds, beyond which something is refused or waits.
+    /// Resource limits, beyond which work is refused or delayed.
     Limits,
 }
 
-/// All options of Raft, as they are now.
+/// Returns all Raft options with their current values, by group.
 pub fn options(world: &World) -> Vec<(OptionGroup, Vec<OptionView>)> {
     let cluster = world.settings();
     let (now, first) = (&cluster.options, cluster.config_of(ServerId(1)));
@@ -117,7 +117,7 @@ fn view(world: &World, setting: Setting) -> OptionView {
     }
 }
 
-/// What the scenario language calls a setting, and its value: `limit reads`, `4096`.
+/// Splits a setting's scenario syntax into name and value, such as `limit reads` and `4096`.
 fn parts(setting: Setting) -> (String, String) {
     let text = setting.to_string();
     let words = match setting {
@@ -154,7 +154,7 @@ fn input(world: &World, setting: Setting, now: String) -> Input {
     }
 }
 
-/// The values that an option is moved through.
+/// Returns the preset values of an option's slider.
 fn steps(setting: Setting) -> Vec<Setting> {
     const MS: u64 = 1_000;
     let span = |(min_ms, max_ms)| Setting::ElectionTimeout(Span::between(min_ms * MS, max_ms * MS));
@@ -226,8 +226,8 @@ fn limits(limit: Limit) -> &'static [u64] {
     }
 }
 
-/// The four ways to back off; those with a range of their own have a seventh of the
-/// election timeout, as was measured to be good for a round trip of a few milliseconds.
+/// Returns the four backoff strategies. The separate range for candidates defaults to 15% of the
+/// election timeout, which measured well for round trips of a few milliseconds.
 fn backoffs(settings: &ClusterSettings) -> Vec<Choice> {
     let timeout = settings.election_timeout;
     let (min_us, max_us) = match settings.options.backoff {

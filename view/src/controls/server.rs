@@ -1,4 +1,4 @@
-//! What can be done to a server, its disk and its clock; and to those of all servers.
+//! Controls for a selected server. The disk and clock controls are also used for the whole cluster.
 
 use raftworks_sim::check::availability::{Outlook, Service};
 use raftworks_sim::scenario::{OrOff, Percent, Us};
@@ -22,7 +22,7 @@ pub(super) fn groups(world: &World, host: &Host) -> Vec<Group> {
     ]
 }
 
-/// What is done to a server most.
+/// Returns the most common controls: crash, restart, pause, campaign and isolate.
 fn everyday(host: &Host, who: &Selector) -> Vec<Control> {
     let button = |id, action: fn(Selector) -> Action| Control::button(id, action(who.clone()));
     let mut controls = Vec::new();
@@ -42,12 +42,12 @@ fn everyday(host: &Host, who: &Selector) -> Vec<Control> {
     controls
 }
 
-/// Cuts a server off from all others, which stay as they were.
+/// Returns an action that isolates `target` and leaves the links between other servers unchanged.
 pub(super) fn isolate(who: Selector) -> Action {
     Action::Partition(vec![vec![who]])
 }
 
-/// What an administrator does to a server.
+/// Returns the operator controls, such as leadership transfer, membership changes and snapshots.
 fn administration(world: &World, host: &Host, who: &Selector) -> Vec<Control> {
     let button = |id, action: fn(Selector) -> Action| Control::button(id, action(who.clone()));
     let change = |id, change| Control::button(id, Action::Change { change, by: None });
@@ -76,7 +76,8 @@ fn administration(world: &World, host: &Host, who: &Selector) -> Vec<Control> {
     controls
 }
 
-/// Where the voters that a server reaches are no quorum: they are the members from now on.
+/// Returns an action that forces the configuration down to the voters that `host` can reach. It is
+/// offered only if those voters are not a quorum and `host` can campaign.
 fn force_members(world: &World, host: &Host) -> Option<Action> {
     let (outlook, configuration) = (Outlook::new(world), host.node().configuration());
     let is_left = |id: ServerId| outlook.obstacle(host.id(), id, Service::Vote).is_none();
@@ -97,7 +98,7 @@ fn force_members(world: &World, host: &Host) -> Option<Action> {
     Some(Action::ForceMembers { members, on })
 }
 
-/// Crashes of other kinds, and what becomes of what is on the disk.
+/// Returns the controls for crashes with partial writes, backups and data loss.
 fn damage(host: &Host, who: &Selector) -> Vec<Control> {
     let who = || who.clone();
     let crash = |writes, torn| {
@@ -125,7 +126,7 @@ fn disk_fault(who: Selector, fault: DiskFault) -> Action {
     Action::Fault(Fault::Disk { who, fault })
 }
 
-/// The servers that are meant: one, or all of them.
+/// Returns the selected server, or all servers for any other kind of selector.
 fn meant<'a>(world: &'a World, who: &Selector) -> Vec<&'a Host> {
     let is_meant = |host: &&Host| match who {
         Selector::Server(id) => host.id() == *id,
@@ -134,7 +135,8 @@ fn meant<'a>(world: &'a World, who: &Selector) -> Vec<&'a Host> {
     world.hosts().iter().filter(is_meant).collect()
 }
 
-/// How its disk writes, how quick it is, and how much it is wanted as a leader.
+/// Returns the disk and speed controls, followed by the server's election priority, timeout and
+/// eligibility.
 fn speed(world: &World, host: &Host, who: &Selector) -> Vec<Control> {
     let mut controls = disks(world, who);
     let id = host.id();
@@ -165,7 +167,7 @@ fn speed(world: &World, host: &Host, who: &Selector) -> Vec<Control> {
     controls
 }
 
-/// How disks write, and how quick servers are.
+/// Returns the controls for disk condition, disk latency and processing delay.
 pub(super) fn disks(world: &World, who: &Selector) -> Vec<Control> {
     const MS: u64 = 1_000;
     let usual = world.settings().disk;
@@ -204,7 +206,7 @@ pub(super) fn disks(world: &World, who: &Selector) -> Vec<Control> {
     ]
 }
 
-/// How long a server needs for a message: `off` for no time.
+/// Processing time per message, in microseconds. Zero is displayed as `off`.
 #[derive(Clone, Copy)]
 struct Delay(u64);
 
@@ -217,24 +219,24 @@ impl std::fmt::Display for Delay {
     }
 }
 
-/// What is wrong with a disk.
+/// The condition of a disk, as offered in the disk drop-down.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum DiskCondition {
-    /// Nothing.
+    /// The disk works normally.
     Well,
-    /// No write ends.
+    /// Writes never complete.
     Stuck,
-    /// No entry fits.
+    /// There is no space for new entries.
     Full,
     /// The next write fails.
     Failing,
-    /// It forgets in a crash what it said to have.
+    /// The disk acknowledges writes but loses them in a crash.
     Lying,
-    /// It cannot be read.
+    /// The contents cannot be read.
     Rotten,
 }
 
-/// All conditions of a disk.
+/// All disk conditions.
 pub const DISK_CONDITIONS: [DiskCondition; 6] = [
     DiskCondition::Well,
     DiskCondition::Stuck,
@@ -257,7 +259,7 @@ impl DiskCondition {
         }
     }
 
-    /// What brings it about.
+    /// Returns the fault that puts a disk into this condition.
     fn fault(self) -> DiskFault {
         match self {
             DiskCondition::Well => DiskFault::Well,
@@ -283,11 +285,11 @@ fn condition(hosts: &[&Host], who: &Selector) -> Control {
     Control::select(ControlId::DiskState, now, choices).with_consequence(worst)
 }
 
-/// What clocks show.
+/// Returns the controls for clock rate and clock jumps.
 pub(super) fn clocks(world: &World, who: &Selector) -> Vec<Control> {
     const JUMP_US: u64 = 100_000;
     let hosts = meant(world, who);
-    // Parts per thousand, as percentages.
+    // Rates are stored in permille and displayed as percentages.
     let shown = |permille: u32| Percent(permille * 1_000);
     let rates = || hosts.iter().map(|host| host.clock().rate_permille());
     let rate = rates().next().unwrap_or(1_000);

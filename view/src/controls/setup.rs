@@ -1,36 +1,42 @@
-//! What is so from the start: how many servers there are, what clients do, and the options
-//! of Raft. The first two cannot change while a cluster runs; the same seed and the same
-//! actions are played again with them, as a branch.
+//! Changes to a run's initial setup: the number of servers, the clients and the Raft options.
+//!
+//! Servers and clients are fixed for the duration of a run. Changing them replays the same seed and
+//! actions with the new setup, as a branch.
 
 use raftworks_sim::scenario::ParseError;
 use raftworks_sim::{ClientSettings, Run, Scenario, Setting};
 
 use super::{Control, ControlId, Effect};
 
-/// Another start of a run.
+/// A change to the initial setup of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SetupChange {
-    /// So many servers.
+    /// Sets the number of servers.
     Servers(u64),
-    /// One more client, which does what the last one does.
+    /// Adds a client with the same settings as the last one.
     AddClient,
-    /// The last client is not there.
+    /// Removes the last client.
     RemoveClient,
-    /// A client acts in another way.
+    /// Replaces a client's settings.
     Client {
-        /// Its number.
+        /// The client's id, starting at 1.
         id: u32,
-        /// How it acts.
+        /// The new settings.
         settings: ClientSettings,
-        /// The word of the scenario language for what is different, where that can be typed.
+        /// The scenario keyword of the changed setting, or empty if its value cannot be typed.
         word: &'static str,
     },
-    /// An option of Raft.
+    /// Sets a Raft option.
     Setting(Setting),
 }
 
 impl SetupChange {
-    /// The scenario with this change, or why there is none.
+    /// Returns a copy of `scenario` with this change applied.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the changed scenario is invalid, for example because it names a server that no
+    /// longer exists.
     pub fn apply(self, scenario: &Scenario) -> Result<Scenario, ParseError> {
         let mut changed = scenario.clone();
         let cluster = &mut changed.cluster;
@@ -49,11 +55,11 @@ impl SetupChange {
             }
             SetupChange::Setting(setting) => cluster.set(setting),
         }
-        // What is printed is what is shared: it must mean something.
+        // Scenarios are shared as text, so validate by printing and parsing.
         Scenario::parse(&changed.to_string())
     }
 
-    /// The same change with a value that the reader typed.
+    /// Returns this change with its value replaced by one that the user typed.
     pub(super) fn typed(self, value: &str) -> Result<SetupChange, ParseError> {
         let read = |line: String| Scenario::parse(&(line + "\n")).map(|read| read.cluster);
         Ok(match self {
@@ -76,7 +82,7 @@ impl SetupChange {
     }
 }
 
-/// How many servers and clients there are.
+/// Returns the controls for the number of servers and clients.
 pub(super) fn controls(run: &Run) -> Vec<Control> {
     let cluster = &run.scenario().cluster;
     let now = cluster.servers.to_string();

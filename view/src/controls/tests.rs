@@ -1,5 +1,4 @@
-//! Every control does what it says, with typed values as with those that it offers, and
-//! says what follows.
+//! Tests for the effects of controls, with both preset and typed values, and for their hints.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +11,7 @@ use crate::run_of;
 const SERVER: Selection = Selection::Server(ServerId(1));
 const LINK: Selection = Selection::Link(ServerId(1), ServerId(2));
 
-/// Everything that a run's controls can do, the options of Raft included.
+/// Returns the controls of every possible selection, and those of the Raft options.
 fn offered(run: &Run) -> Vec<Control> {
     let world = run.world();
     let mut selections = vec![Selection::Nothing, Selection::Cluster, LINK];
@@ -43,7 +42,7 @@ fn effects(control: &Control) -> Vec<Effect> {
     }
 }
 
-/// Clusters in which everything is offered that can be.
+/// Returns runs that, between them, offer every control.
 fn clusters() -> Vec<Run> {
     let text =
         "servers 5\nmembers 1 2 3 4\nseed 3\nclient pause 20ms\nclient every 50ms reads 50%\n";
@@ -74,7 +73,7 @@ fn clusters() -> Vec<Run> {
     .collect()
 }
 
-/// Does what these lines say, now.
+/// Applies the actions in `lines`, separated by ` | `, at the current time.
 fn act(run: &mut Run, lines: &str) {
     for line in lines.split(" | ").filter(|line| !line.is_empty()) {
         let now = run.world().now();
@@ -82,7 +81,7 @@ fn act(run: &mut Run, lines: &str) {
     }
 }
 
-/// Does what a control does, now.
+/// Applies a control's effect at the current time.
 fn perform(run: &mut Run, effect: Effect) {
     let Effect::Act(actions) = effect else {
         panic!("{effect:?}")
@@ -106,7 +105,8 @@ fn every_control_is_offered_and_what_it_does_can_be_shared() {
                             assert_eq!(read, Ok(action), "{}", control.key);
                         }
                     }
-                    // Members cannot be more than there are servers.
+                    // May fail, because the scenario can list more members than the new server
+                    // count.
                     Effect::Restart(SetupChange::Servers(_)) => {}
                     Effect::Restart(change) => {
                         let changed = change.apply(run.scenario());
@@ -129,7 +129,6 @@ fn every_control_is_offered_and_what_it_does_can_be_shared() {
     }
 }
 
-/// A value does the same, whether it is chosen or typed.
 #[test]
 fn what_is_typed_is_what_is_chosen() {
     let mut typed = 0;
@@ -168,8 +167,7 @@ fn run_after(lines: &str) -> Run {
     run
 }
 
-/// What is chosen is what is shown afterwards, of a link in each scope, of a disk, of a
-/// clock, and of all.
+/// Covers links in each scope, a single server and the whole cluster.
 #[test]
 fn a_control_shows_what_was_chosen() {
     let one = Selection::Server(ServerId(2));
@@ -206,7 +204,7 @@ fn what_is_not_the_same_everywhere_is_said_to_differ() {
     let run = run_after("set 1 -> 2 loss 10%");
     let both = control(&run, LINK, Scope::Both, ControlId::Loss);
     assert_eq!(now(&both), MIXED);
-    // What follows is said of the worst.
+    // The hint is computed from the worst link.
     let Some(Consequence::Missing { one_ppm, .. }) = both.consequence else {
         panic!("{:?}", both.consequence)
     };
@@ -218,7 +216,8 @@ fn what_is_not_the_same_everywhere_is_said_to_differ() {
     assert_eq!(now(&disks), MIXED);
 }
 
-/// A model of latencies keeps their centre, and is shown as what it is.
+/// Switching the distribution keeps the midpoint, and the slider presets follow the new
+/// distribution.
 #[test]
 fn latencies_follow_the_model_that_was_chosen() {
     let mut run = run_after("");
@@ -235,7 +234,6 @@ fn latencies_follow_the_model_that_was_chosen() {
     assert!(of_this_model.next().is_some(), "{:?}", latency.input);
 }
 
-/// Timers that are set together end together; set apart, they do not.
 #[test]
 fn timers_end_together_or_apart() {
     let deadlines = |id: ControlId| {
@@ -260,7 +258,7 @@ fn timers_end_together_or_apart() {
     assert!(gaps.min().unwrap() > 20_000, "{apart:?}");
 }
 
-/// A client acts in another way from the start, as it was chosen or typed.
+/// Covers both preset and typed values.
 #[test]
 fn clients_and_servers_are_others_from_the_start() {
     let mut run = run_of("servers 3\nseed 7\nclient pause 20ms\n", 0);
@@ -318,7 +316,7 @@ fn each_control_of_a_link_says_what_follows_and_warns_in_time() {
     assert!(text.contains("26 ms") && text.contains("150 ms"), "{text}");
     let warns = |lines, id| said(lines, LINK, id).0.warns();
     assert!(warns("set 1 -> 2 latency 60ms", ControlId::Latency));
-    // Three heartbeats of 50 ms fit into 150 ms: 0.5 * 0.5 * 0.5.
+    // Three heartbeats of 50 ms fit into 150 ms, so all are lost with probability 0.5³.
     let (says, text) = said("set 1 -> 2 loss 50%", LINK, ControlId::Loss);
     let missing = Consequence::Missing {
         one_ppm: 500_000,
@@ -395,7 +393,7 @@ fn each_option_says_what_follows() {
     assert!(!says("switch backoff exponential", "backoff").warns());
 }
 
-/// Options show what they are, by the names of the scenario language.
+/// Options are keyed by their names in the scenario language.
 #[test]
 fn options_show_their_values() {
     let run = run_of(
@@ -415,7 +413,6 @@ fn options_show_their_values() {
     }
 }
 
-/// Every sentence can be said, and ends as one.
 #[test]
 fn what_follows_is_a_sentence() {
     for control in clusters().iter().flat_map(offered) {

@@ -1,14 +1,16 @@
-//! What is drawn when an event has less than a pixel: how much happened, lane
-//! by lane, and what stands out. The cost depends on the width.
+//! Zoomed-out rendering of the sequence diagram, used when there is more than one event per pixel.
+//!
+//! Each lane becomes a histogram of event counts, with markers for new leaders, faults and
+//! violations. The number of shapes depends on the width rather than on the length of the run.
 
 use raftworks_sim::{Marks, What};
 
 use super::picture::{Paint, Picture, Style};
 use super::{Plot, paint_of};
 
-/// A column's width.
+/// Width of a histogram bin, in pixels.
 const COLUMN: f64 = 2.0;
-/// The most events that are looked at; of more, every so many.
+/// Maximum number of events examined. Longer ranges are sampled at a fixed stride.
 const MOST: u64 = 150_000;
 
 #[derive(Clone, Copy, Default)]
@@ -72,7 +74,8 @@ pub(super) fn draw(picture: &mut Picture, plot: &Plot<'_>) {
     }
 }
 
-/// What stands out even from afar: leaders, faults and violations.
+/// Draws a marker if the event is a new leader, a fault, a recovery or a violation. `last` holds
+/// the x coordinate of each lane's previous marker, to avoid overlaps.
 fn draw_mark(
     picture: &mut Picture,
     plot: &Plot<'_>,

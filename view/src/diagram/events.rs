@@ -1,4 +1,5 @@
-//! Messages as arrows, and what happened as marks.
+//! Detailed rendering of the sequence diagram: an arrow for each message and a marker for each
+//! notable event.
 
 use raftworks_sim::{Brief, Marks, MessageKind, What};
 
@@ -7,7 +8,7 @@ use super::picture::{Around, Label, Paint, Picture, Shape, Style};
 use super::{Chosen, Kind, Now, Plot, Spot, Underway, paint_of};
 use crate::words;
 
-/// With more arrows than this there is no room for what they carry.
+/// Maximum number of events in view for which arrows are labelled.
 const MOST_LABELLED: u64 = 260;
 
 pub(super) fn draw(
@@ -19,7 +20,7 @@ pub(super) fn draw(
 ) {
     let (first, end) = plot.wide_range();
     let labelled = end - first <= MOST_LABELLED;
-    // Who leads is written already.
+    // Avoid overlapping the leader labels that are already on the lanes.
     let said = picture.labels.iter().filter(|label| !label.centred);
     let mut taken: Vec<(f64, f64)> = said.map(|label| (label.x + 30.0, label.y)).collect();
     for number in first..end {
@@ -65,7 +66,7 @@ fn stands_out(number: u64, brief: &Brief, chosen: Chosen) -> bool {
     let message = chosen
         .message
         .is_some_and(|(cause, to)| brief.cause() == Some(cause) && brief.lane() == Some(to));
-    // An event that is pointed at here stands out alone.
+    // Hovering in the diagram takes precedence over hovering in other views.
     let pointed = chosen.pointed.filter(|_| chosen.hover.is_none());
     between
         || message
@@ -73,7 +74,8 @@ fn stands_out(number: u64, brief: &Brief, chosen: Chosen) -> bool {
         || pointed.is_some_and(|it| it.lights(Pointed::event(brief)))
 }
 
-/// Requests are full, replies and heartbeats stand back.
+/// Draws a message arrow. Replies and heartbeats are fainter than requests; lost messages are
+/// dashed and end in a cross.
 fn draw_arrow(
     picture: &mut Picture,
     brief: &Brief,
@@ -133,7 +135,8 @@ fn draw_arrow(
     picture.add(style, Shape::Poly(head));
 }
 
-/// What a message carries, where there is room.
+/// Labels an arrow with the message's contents, unless the arrow is too short or the label would
+/// overlap another.
 fn label(
     picture: &mut Picture,
     taken: &mut Vec<(f64, f64)>,
@@ -145,7 +148,7 @@ fn label(
     if text.is_empty() || !long {
         return;
     }
-    // Where it left says most about who sent it.
+    // Place the label closer to the sender, to make its origin clear.
     let part = 0.36;
     let (x, y) = (
         from.0 + (to.0 - from.0) * part,
@@ -173,7 +176,7 @@ fn label(
     });
 }
 
-/// What came of an event, on its lane.
+/// Draws the markers for an event's effects, such as an election or a commit, on its lane.
 fn draw_marks(picture: &mut Picture, plot: &Plot<'_>, brief: &Brief, (x, y): (f64, f64)) {
     let Some(y) = brief.lane().and_then(|lane| plot.y_of(lane)).or(Some(y)) else {
         return;
@@ -271,7 +274,7 @@ fn draw_fault(picture: &mut Picture, brief: &Brief, x: f64, y: f64) {
     }
 }
 
-/// What concerns several lanes, or all of them.
+/// Draws an event that affects several lanes or the whole cluster.
 fn draw_across(picture: &mut Picture, plot: &Plot<'_>, brief: &Brief, x: f64) {
     if x > plot.width {
         return;

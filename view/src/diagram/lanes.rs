@@ -1,4 +1,4 @@
-//! The axis, the lanes, and what each server is along its lane.
+//! Background of the sequence diagram: the time axis, the lanes, and each server's role over time.
 
 use raftworks_sim::{Role, Time, Turn};
 
@@ -50,7 +50,8 @@ fn draw_axis(picture: &mut Picture, plot: &Plot<'_>) {
     }
 }
 
-/// Thick is a leader, thinner a candidate, thin a follower, broken is down.
+/// Draws each server's role as a bar along its lane: thick for a leader, medium for a candidate,
+/// thin for a follower, and dashed while the server is down.
 fn draw_turns(picture: &mut Picture, plot: &Plot<'_>) {
     let outline = plot.outline;
     let count = outline.briefs().len() as u64;
@@ -81,7 +82,7 @@ fn draw_turns(picture: &mut Picture, plot: &Plot<'_>) {
 }
 
 fn draw_turn(picture: &mut Picture, plot: &Plot<'_>, turn: &Turn, to: f64) {
-    // What was so before the first event has no number of its own.
+    // The initial role precedes the first event, so it starts at the origin.
     let begins = turn.time == Time(0) && turn.number == 0;
     let from = if begins {
         plot.x_of(0.0)

@@ -1,9 +1,10 @@
-//! The space-time diagram: a lane for each server and client, messages as
-//! arrows, what happened as marks. Made from a run's outline, as plain data.
+//! The sequence (space-time) diagram: one lane per server and client, with arrows for messages and
+//! markers for other events.
 //!
-//! `window` is what stretch is shown, `plot` where things are, `lanes` and
-//! `events` what is drawn, `density` what is drawn when an event is less than a
-//! pixel, `picture` the drawing itself.
+//! A [`ViewWindow`] selects the visible part of the run, and a [`Plot`] maps it to pixels. [`draw`]
+//! reads the run's event index and produces a [`DisplayList`], which can be painted on a canvas or
+//! written as SVG. If there is more than one event per pixel, it draws a histogram of activity
+//! instead of individual events.
 
 mod density;
 mod events;
@@ -22,7 +23,7 @@ use picture::{Paint, Picture, Style};
 pub use plot::{Plot, Spot};
 use window::Window;
 
-/// What of a run can be left out, as a set of bits.
+/// All event categories.
 pub const KINDS: [Kind; 7] = [
     Kind::Votes,
     Kind::Entries,
@@ -33,49 +34,49 @@ pub const KINDS: [Kind; 7] = [
     Kind::Disks,
 ];
 
-/// A kind of events that can be left out.
+/// A category of events that the user can hide.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u8)]
 pub enum Kind {
-    /// Elections: RequestVote, PreVote, TimeoutNow.
+    /// Election messages: `RequestVote`, `RequestPreVote`, their replies, and `TimeoutNow`.
     Votes,
-    /// AppendEntries with entries, and the answers.
+    /// `AppendEntries` requests that carry entries, and their replies.
     Entries,
-    /// AppendEntries without, and the answers.
+    /// Empty `AppendEntries` requests and their replies.
     Heartbeats,
-    /// InstallSnapshot.
+    /// `InstallSnapshot` requests and their replies.
     Snapshots,
-    /// ReadIndex.
+    /// `ReadIndex` requests and their replies.
     Reads,
-    /// Between clients and servers.
+    /// Client requests and responses.
     Clients,
-    /// Writes that reached a disk.
+    /// Completed disk writes, except those that advance the commit index.
     Disks,
 }
 
-/// What the reader wants to see.
+/// The user's choice of which lanes and events to show.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Choice {
-    /// The lanes that are hidden.
+    /// Indexes of the hidden lanes.
     pub hidden: Vec<usize>,
-    /// The kinds that are left out, one bit each.
+    /// Bit set of the hidden categories, indexed by [`EventCategory`].
     pub without: u8,
-    /// Only what the chosen lane takes part in.
+    /// Whether to show only events that involve the selected lane.
     pub partner: bool,
 }
 
 impl Choice {
-    /// Whether this kind is shown.
+    /// Returns whether events in this category are shown.
     pub fn shows(&self, kind: Kind) -> bool {
         self.without & (1 << kind as u8) == 0
     }
 
-    /// Shows a kind, or leaves it out.
+    /// Toggles the visibility of a category.
     pub fn toggle(&mut self, kind: Kind) {
         self.without ^= 1 << kind as u8;
     }
 
-    /// Shows a lane, or hides it.
+    /// Toggles the visibility of a lane.
     pub fn toggle_lane(&mut self, lane: usize) {
         match self.hidden.iter().position(|&hidden| hidden == lane) {
             Some(place) => drop(self.hidden.remove(place)),
@@ -84,48 +85,48 @@ impl Choice {
     }
 }
 
-/// What stands out.
+/// The selected and hovered elements, which the diagram emphasizes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Chosen {
     /// The lane of the selected server or client.
     pub lane: Option<usize>,
-    /// The ends of the selected link.
+    /// Lanes at the two ends of the selected link.
     pub link: Option<(usize, usize)>,
-    /// The event in which the selected message left, and its receiver.
+    /// The selected message, as the index of the event that sent it and the receiver's lane.
     pub message: Option<(u64, usize)>,
-    /// The event under the pointer.
+    /// Index of the event under the pointer.
     pub hover: Option<u64>,
-    /// What is pointed at elsewhere.
+    /// The element hovered in another view.
     pub pointed: Option<Pointed>,
 }
 
-/// What the diagram is about at a moment.
+/// Position of the playhead on both kinds of axis.
 #[derive(Clone, Copy, Debug)]
 pub struct Now {
-    /// How many events lie before the playhead.
+    /// Number of events before the playhead.
     pub moment: u64,
-    /// The time shown.
+    /// Simulated time, in microseconds.
     pub time_us: u64,
 }
 
-/// A message that is still on its way at the end of the outline.
+/// A message that is still in flight after the last indexed event.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Underway {
-    /// The event in which it left.
+    /// Index of the event that sent the message.
     pub cause: u64,
-    /// The lanes of the two ends.
+    /// The sender's lane.
     pub from: usize,
-    /// The receiver's.
+    /// The receiver's lane.
     pub to: usize,
-    /// How far it is, from 0 to 1.
+    /// Fraction of the way travelled, from 0 to 1.
     pub progress: f64,
-    /// Its kind.
+    /// Message type.
     pub kind: MessageKind,
-    /// Its term.
+    /// The message's term, which determines its colour.
     pub term: u64,
 }
 
-/// Draws the diagram.
+/// Renders the visible part of the run.
 pub fn draw(plot: &Plot<'_>, chosen: Chosen, now: Now, underway: &[Underway]) -> Picture {
     let mut picture = Picture::new(plot.width, plot.height);
     lanes::draw(&mut picture, plot, chosen);
@@ -139,7 +140,7 @@ pub fn draw(plot: &Plot<'_>, chosen: Chosen, now: Now, underway: &[Underway]) ->
     picture
 }
 
-/// The playhead, and a veil over what comes after it.
+/// Draws the playhead and dims everything after it.
 fn draw_now(picture: &mut Picture, plot: &Plot<'_>, now: Now) {
     let x = plot.x_now(now);
     if x < plot.width {
@@ -159,7 +160,7 @@ fn draw_now(picture: &mut Picture, plot: &Plot<'_>, now: Now) {
     }
 }
 
-/// The colour of a term.
+/// Returns the colour of a term. Terms from 1 up cycle through eight colours.
 fn paint_of(term: u64) -> Paint {
     match term {
         0 => Paint::Term(0),
@@ -167,8 +168,8 @@ fn paint_of(term: u64) -> Paint {
     }
 }
 
-/// What kind of event this is, if it is one that can be left out. `heartbeat`
-/// says whether an answer answers a heartbeat.
+/// Returns the event's category, or `None` if it cannot be hidden. `heartbeat` is called for
+/// `AppendEntries` replies and reports whether the request was a heartbeat.
 fn kind_of(brief: &Brief, heartbeat: impl FnOnce() -> bool) -> Option<Kind> {
     let Some(message) = brief.message() else {
         return (brief.what == What::Written && !brief.marks.has(Marks::COMMIT))
@@ -191,12 +192,12 @@ fn kind_of(brief: &Brief, heartbeat: impl FnOnce() -> bool) -> Option<Kind> {
     })
 }
 
-/// The lane of a server.
+/// Returns the zero-based lane index of a server.
 pub fn lane_of(server: ServerId) -> usize {
     (server.0 as usize).saturating_sub(1)
 }
 
-/// Where the run ends, in the window's own measure.
+/// Returns the end of the run in the window's unit: events or microseconds.
 pub fn end_of(window: &Window, frontier: u64, frontier_us: u64) -> f64 {
     if window.compact {
         frontier as f64

@@ -1,41 +1,43 @@
-//! A drawing as data: shapes grouped by style, so that a canvas sets each style
-//! once, an SVG file names it once, and a test can read it.
+//! A display list for the sequence diagram, independent of the rendering backend.
+//!
+//! Shapes are batched by style, so that a canvas sets each style once and an SVG file needs one
+//! path per style. Tests inspect the list directly.
 
 use std::fmt::Write as _;
 
 use super::super::fixed::tenths;
 
-/// The colours of a drawing; the page's theme says what they are.
+/// A semantic colour. The theme maps it to an actual colour.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Paint {
-    /// Lines in the background.
+    /// Grid and lane lines.
     Line,
-    /// A soft surface.
+    /// Subtle background of the selected lane.
     Soft,
-    /// What stands back.
+    /// Secondary text and de-emphasized shapes.
     Muted,
-    /// What stands out.
+    /// Primary foreground.
     Ink,
-    /// What is selected.
+    /// Selected or hovered elements.
     Accent,
-    /// What is broken; nothing else.
+    /// Property violations only.
     Bad,
-    /// What is done.
+    /// Successes, such as commits and client replies.
     Ok,
-    /// The surface that all of it stands on.
+    /// Background of the diagram.
     Surface,
-    /// A term, as a number from 0 to 8.
+    /// A term colour, from 0 to 8.
     Term(u8),
 }
 
-/// All colours, in the order of [`Paint::place`].
+/// The CSS custom property for each colour, indexed by [`Paint::index`].
 pub const PAINTS: [&str; 17] = [
     "--line", "--soft", "--muted", "--ink", "--ink", "--bad", "--muted", "--page", "--t0", "--t1",
     "--t2", "--t3", "--t4", "--t5", "--t6", "--t7", "--t8",
 ];
 
 impl Paint {
-    /// Where it stands in [`PAINTS`].
+    /// Returns this colour's index in [`PAINTS`].
     pub fn place(self) -> usize {
         match self {
             Paint::Line => 0,
@@ -51,23 +53,23 @@ impl Paint {
     }
 }
 
-/// How shapes are drawn.
+/// Fill or stroke style of a shape.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Style {
-    /// What is drawn later covers what was drawn earlier.
+    /// Stacking order. Higher levels are drawn over lower ones.
     pub level: u8,
-    /// The colour.
+    /// Fill or stroke colour.
     pub paint: Paint,
-    /// The width of a stroke in tenths; 0 fills.
+    /// Stroke width in tenths of a pixel, or 0 to fill the shape.
     pub width: u8,
-    /// How much is seen, in percent.
+    /// Opacity, in percent.
     pub percent: u8,
-    /// Whether a stroke is broken.
+    /// Whether the stroke is dashed.
     pub dashed: bool,
 }
 
 impl Style {
-    /// Filled.
+    /// Creates a fill style.
     pub const fn fill(level: u8, paint: Paint, percent: u8) -> Style {
         Style {
             level,
@@ -78,7 +80,7 @@ impl Style {
         }
     }
 
-    /// Drawn with a line so many tenths wide.
+    /// Creates a solid stroke style.
     pub const fn stroke(level: u8, paint: Paint, width: u8, percent: u8) -> Style {
         Style {
             level,
@@ -89,7 +91,7 @@ impl Style {
         }
     }
 
-    /// The same, broken.
+    /// Returns this style with a dashed stroke.
     #[must_use]
     pub const fn dashed(self) -> Style {
         Style {
@@ -99,53 +101,54 @@ impl Style {
     }
 }
 
-/// A shape.
+/// A geometric primitive, in pixel coordinates.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Shape {
-    /// From a point to another.
+    /// A line segment: `[x1, y1, x2, y2]`.
     Line([f64; 4]),
-    /// A corner, a width and a height.
+    /// A rectangle: `[left, top, width, height]`.
     Rect([f64; 4]),
-    /// A centre and a radius.
+    /// A circle: `[x, y, radius]`.
     Dot([f64; 3]),
-    /// Corners, one after the other, closed.
+    /// A closed polygon through these vertices.
     Poly(Vec<(f64, f64)>),
 }
 
-/// A piece of text.
+/// A positioned text label.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Label {
-    /// Where it is: its middle, or its start.
+    /// Horizontal position of the text's centre if `centred` is set, otherwise of its start.
     pub x: f64,
-    /// Its baseline.
+    /// Vertical position of the baseline.
     pub y: f64,
-    /// What it says.
+    /// The text, unescaped.
     pub text: String,
-    /// Its colour.
+    /// Text colour.
     pub paint: Paint,
-    /// Whether `x` is its middle.
+    /// Whether the text is centred on `x`.
     pub centred: bool,
-    /// What keeps it apart from what is under it.
+    /// Background that separates the text from the shapes beneath it.
     pub around: Around,
 }
 
-/// What is between a text and what is under it.
+/// Background that keeps a label legible on top of other shapes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Around {
-    /// Nothing: nothing is there.
+    /// No background.
     Nothing,
-    /// The surface shows around its letters.
+    /// An outline in the surface colour around each glyph.
     Halo,
-    /// It has a ground of its own, so that no line crosses it between its letters.
+    /// A halo plus a translucent rectangle, which also masks lines between the glyphs.
     Ground,
 }
 
 impl Label {
-    /// How much of what it crosses is hidden by its ground, in percent.
+    /// Opacity of the background rectangle, in percent.
     pub const GROUND_PERCENT: u8 = 85;
 
-    /// What it stands on, as a rectangle, so that it is read over lines that cross it
-    /// between its letters; if it has one. Letters are about this wide.
+    /// Returns the background rectangle as `[left, top, width, height]`, if the label has one.
+    ///
+    /// The width is estimated from the number of characters.
     pub fn ground(&self) -> Option<[f64; 4]> {
         let width = 6.2 * self.text.chars().count() as f64 + 2.0;
         let left = if self.centred { width / 2.0 } else { 1.0 };
@@ -153,22 +156,22 @@ impl Label {
     }
 }
 
-/// A drawing.
+/// The shapes and labels of a diagram.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Picture {
-    /// Its width.
+    /// Width in pixels, excluding the margin.
     pub width: f64,
-    /// Its height.
+    /// Height in pixels.
     pub height: f64,
-    /// Room at its left, for the names of lanes in a file.
+    /// Left margin in pixels, which holds the lane names in an exported file.
     pub margin: f64,
     batches: Vec<(Style, Vec<Shape>)>,
-    /// Its texts, above everything.
+    /// Text labels, drawn on top of all shapes.
     pub labels: Vec<Label>,
 }
 
 impl Picture {
-    /// An empty drawing of this size.
+    /// Creates an empty display list of the given size.
     pub fn new(width: f64, height: f64) -> Picture {
         Picture {
             width,
@@ -177,7 +180,7 @@ impl Picture {
         }
     }
 
-    /// Adds a shape.
+    /// Adds a shape to the batch for its style.
     pub fn add(&mut self, style: Style, shape: Shape) {
         match self.batches.iter_mut().rev().find(|(s, _)| *s == style) {
             Some((_, shapes)) => shapes.push(shape),
@@ -195,27 +198,28 @@ impl Picture {
         self.add(style, Shape::Rect(rect));
     }
 
-    /// Adds a dot.
+    /// Adds a circle with centre (`x`, `y`) and radius `r`.
     pub fn dot(&mut self, style: Style, x: f64, y: f64, r: f64) {
         self.add(style, Shape::Dot([x, y, r]));
     }
 
-    /// Puts what is to be drawn first to the front.
+    /// Sorts the batches into drawing order. Call this after adding the last shape.
     pub fn finish(&mut self) {
         self.batches.sort_by_key(|(style, _)| *style);
     }
 
-    /// The shapes, grouped by style, in the order in which they are drawn.
+    /// Returns the shapes, batched by style, in drawing order.
     pub fn batches(&self) -> &[(Style, Vec<Shape>)] {
         &self.batches
     }
 
-    /// How many shapes there are.
+    /// Returns the total number of shapes.
     pub fn shapes(&self) -> usize {
         self.batches.iter().map(|(_, shapes)| shapes.len()).sum()
     }
 
-    /// The drawing as an SVG file, with these colours in the order of [`PAINTS`].
+    /// Renders a standalone SVG document. `colours` holds a CSS colour for each entry of
+    /// [`PAINTS`].
     pub fn to_svg(&self, colours: &[String]) -> String {
         let (width, height) = (tenths(self.width + self.margin), tenths(self.height));
         let colour = |paint: Paint| colours.get(paint.place()).map_or("black", String::as_str);
@@ -230,7 +234,7 @@ impl Picture {
         svg
     }
 
-    /// Its shapes and texts alone.
+    /// Renders the shapes and labels as SVG elements, without the enclosing `<svg>`.
     pub fn inside(&self, colours: &[String]) -> String {
         let colour = |paint: Paint| colours.get(paint.place()).map_or("black", String::as_str);
         let mut svg = String::new();

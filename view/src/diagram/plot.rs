@@ -1,54 +1,54 @@
-//! Where things are in the diagram, and what is at a place of it.
+//! Coordinate mapping and hit testing for the sequence diagram.
 
 use raftworks_sim::{Brief, Outline, Time, What};
 
 use super::window::Window;
 use super::{Choice, Kind, Now, kind_of};
 
-/// Messages that end so long after the window may begin within it.
+/// Look-ahead past the end of the window, in microseconds, for messages that were sent inside it.
 const LONGEST_TRAVEL_US: f64 = 200_000.0;
-/// The same for a compact window, in events.
+/// The look-ahead for a compact window, in events.
 const LONGEST_TRAVEL_EVENTS: f64 = 400.0;
 
-/// A run's outline and the stretch of it that is shown, on a surface.
+/// Maps the visible part of a run to pixel coordinates.
 pub struct Plot<'a> {
-    /// The outline.
+    /// Index of the run's events.
     pub outline: &'a Outline,
-    /// The stretch.
+    /// The visible range.
     pub window: Window,
-    /// What the reader wants to see.
+    /// The lanes and events to show.
     pub choice: &'a Choice,
-    /// The chosen lane, for those who only want to see what it takes part in.
+    /// The selected lane, used if the filter shows only events that involve it.
     pub lane: Option<usize>,
-    /// The surface's width.
+    /// Width of the drawing area, in pixels.
     pub width: f64,
-    /// Its height.
+    /// Height of the drawing area, in pixels.
     pub height: f64,
-    /// Where the lanes begin, below the axis.
+    /// The y coordinate where the lanes begin, below the axis.
     pub top: f64,
-    /// For each lane, its row.
+    /// Row of each lane, or `None` if the lane is hidden.
     rows: Vec<Option<usize>>,
     row_height: f64,
 }
 
-/// Where an event is.
+/// The position of an event in the diagram, in pixels.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Spot {
-    /// A message, from where it left to where it ended.
+    /// A message, drawn as an arrow.
     Arrow {
-        /// Where it left.
+        /// The point where the message was sent.
         from: (f64, f64),
-        /// Where it ended.
+        /// The point where the message was delivered or lost.
         to: (f64, f64),
     },
-    /// Something on a lane.
+    /// A marker at (x, y) on a single lane.
     Mark(f64, f64),
-    /// Something that concerns the whole cluster.
+    /// A cluster-wide event at this x coordinate.
     All(f64),
 }
 
 impl<'a> Plot<'a> {
-    /// A plot with so many lanes.
+    /// Creates a plot with `lanes` lanes. The visible ones share the height below `top` equally.
     pub fn new(
         outline: &'a Outline,
         window: Window,
@@ -77,33 +77,33 @@ impl<'a> Plot<'a> {
         }
     }
 
-    /// How high a lane is.
+    /// Returns the height of a lane, in pixels.
     pub fn row_height(&self) -> f64 {
         self.row_height
     }
 
-    /// The lanes that are shown, and where.
+    /// Returns the index and y coordinate of each visible lane.
     pub fn lanes(&self) -> impl Iterator<Item = (usize, f64)> {
         (0..self.rows.len()).filter_map(|lane| Some((lane, self.y_of(lane)?)))
     }
 
-    /// The middle of a lane.
+    /// Returns the y coordinate of a lane's centre line, or `None` if the lane is not shown.
     pub fn y_of(&self, lane: usize) -> Option<f64> {
         let row = (*self.rows.get(lane)?)?;
         Some(self.top + (row as f64 + 0.5) * self.row_height)
     }
 
-    /// Where a place of the run is.
+    /// Converts an axis position, in the window's unit, to an x coordinate.
     pub fn x_of(&self, place: f64) -> f64 {
         (place - self.window.from) / self.window.span * self.width
     }
 
-    /// The place of the run that is here.
+    /// Converts an x coordinate to an axis position, in the window's unit.
     pub fn place_at(&self, x: f64) -> f64 {
         self.window.from + x / self.width.max(1.0) * self.window.span
     }
 
-    /// Where an event is, by its number and time.
+    /// Returns the x coordinate of the event with this index and time.
     pub fn x_at(&self, number: u64, time: Time) -> f64 {
         self.x_of(if self.window.compact {
             number as f64 + 0.5
@@ -112,7 +112,7 @@ impl<'a> Plot<'a> {
         })
     }
 
-    /// Where the playhead is.
+    /// Returns the x coordinate of the playhead.
     pub fn x_now(&self, now: Now) -> f64 {
         self.x_of(if self.window.compact {
             now.moment as f64
@@ -121,13 +121,14 @@ impl<'a> Plot<'a> {
         })
     }
 
-    /// The first event in the window, and the first after it.
+    /// Returns the half-open range of event indexes inside the window.
     pub fn range(&self) -> (u64, u64) {
         let Window { from, span, .. } = self.window;
         (self.number_at(from), self.number_at(from + span))
     }
 
-    /// The same, with those whose messages began within.
+    /// Returns [`range`](Self::range) extended by up to 2,000 later events, to include messages
+    /// that were sent inside the window but arrive after it.
     pub fn wide_range(&self) -> (u64, u64) {
         let Window { from, span, .. } = self.window;
         let travel = if self.window.compact {
@@ -148,13 +149,13 @@ impl<'a> Plot<'a> {
         }
     }
 
-    /// Whether there is less than a pixel for an event.
+    /// Returns whether the window holds more than one event per pixel.
     pub fn is_dense(&self) -> bool {
         let (first, end) = self.range();
         (end - first) as f64 > self.width
     }
 
-    /// What kind of event this is, if it is one that can be left out.
+    /// Returns the event's category, or `None` if it cannot be hidden.
     pub fn kind(&self, brief: &Brief) -> Option<Kind> {
         let answers_heartbeat = || {
             let cause = brief
@@ -165,7 +166,7 @@ impl<'a> Plot<'a> {
         kind_of(brief, answers_heartbeat)
     }
 
-    /// Whether an event is shown at all.
+    /// Returns whether the event passes the category and selected-lane filters.
     pub fn shows(&self, brief: &Brief) -> bool {
         let kind = self.kind(brief);
         if kind.is_some_and(|kind| !self.choice.shows(kind)) {
@@ -179,7 +180,7 @@ impl<'a> Plot<'a> {
             || mine(brief.other())
     }
 
-    /// Where an event is.
+    /// Returns the event's geometry, or `None` if one of its lanes is hidden.
     pub fn spot(&self, number: u64, brief: &Brief) -> Option<Spot> {
         let x = self.x_at(number, brief.time);
         let Some(lane) = brief.lane() else {
@@ -191,7 +192,7 @@ impl<'a> Plot<'a> {
         };
         let left = self.outline.briefs().get(cause as usize)?;
         let from = (self.x_at(cause, left.time), self.y_of(other)?);
-        // What is lost is lost on half the way.
+        // A lost message ends halfway between the lanes.
         let to = match brief.what {
             What::Lost => (x, f64::midpoint(from.1, y)),
             _ => (x, y),
@@ -199,7 +200,9 @@ impl<'a> Plot<'a> {
         Some(Spot::Arrow { from, to })
     }
 
-    /// The event nearest to a place of the surface, at most so far away.
+    /// Returns the index of the visible event nearest to (`x`, `y`), within `reach` pixels.
+    ///
+    /// In a dense plot, returns the last event at or before `x`, ignoring `y` and `reach`.
     pub fn nearest(&self, x: f64, y: f64, reach: f64) -> Option<u64> {
         if self.is_dense() {
             let place = self.place_at(x).max(0.0);
@@ -227,8 +230,8 @@ impl<'a> Plot<'a> {
     }
 }
 
-/// How far a place is from an event. Marks are a little nearer than the lines
-/// that run through them.
+/// Returns the distance from a point to an event. Markers get a small bonus, so that they win over
+/// arrows that pass through them.
 fn distance(spot: Spot, x: f64, y: f64) -> f64 {
     let apart = |(a, b): (f64, f64)| ((a - x) * (a - x) + (b - y) * (b - y)).sqrt();
     match spot {

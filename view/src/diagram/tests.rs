@@ -1,4 +1,4 @@
-//! The diagram against the run that it draws.
+//! Tests that the sequence diagram matches the run it is drawn from.
 
 use raftworks_sim::{EventKind, MessageKind, Run, Time, What};
 
@@ -10,7 +10,7 @@ use super::{Choice, Chosen, Kind, Now, Plot, Spot, Underway, draw};
 const FAULTS: &str = "servers 3\nclient pause 20ms\nat 400ms crash leader\n\
                       at 900ms restart down\nat 1200ms partition 1 | rest\nat 1500ms heal\n";
 const SIZE: (f64, f64, f64) = (700.0, 420.0, 22.0);
-/// Three servers, the reader, one client.
+/// Three servers, the user's client and one simulated client.
 const LANES: usize = 5;
 
 fn now_of(run: &Run) -> Now {
@@ -176,7 +176,7 @@ fn a_hundred_thousand_events_cost_no_more_than_the_width() {
         |shape| matches!(shape, Shape::Rect([_, _, w, _]) if (w - 2.0).abs() < 1e-9),
     );
     assert!(busy > 500, "{busy} columns");
-    // Compact, too, and zooming in on the end brings the arrows back.
+    // After switching to the compact axis, zooming in on the end shows individual arrows again.
     window.turn(
         true,
         run.moment(),

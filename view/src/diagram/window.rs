@@ -1,30 +1,31 @@
-//! The stretch of a run that the diagram shows: zoom and pan, as plain numbers.
+//! Zoom and pan state of the sequence diagram.
 //!
-//! A window counts in microseconds, or, when it is compact, in events: quiet
-//! stretches collapse then.
+//! The horizontal axis normally measures microseconds. In compact mode it counts events instead,
+//! which collapses idle periods. All positions here, including `end` (the end of the run), are in
+//! the current unit.
 
 use raftworks_sim::{Outline, Time};
 
-/// The shortest stretch of time, in microseconds.
+/// Minimum span of the time axis, in microseconds.
 const LEAST_US: f64 = 500.0;
-/// The fewest events.
+/// Minimum span of the compact axis, in events.
 const LEAST_EVENTS: f64 = 8.0;
-/// What a newcomer sees: half a second, a few elections or a dozen heartbeats.
+/// Initial span, in microseconds. It fits a few elections or several heartbeats.
 const FIRST_US: f64 = 400_000.0;
 
-/// How much is shown at most, as a part of the run: the playhead has some room.
+/// Maximum span as a multiple of the run's length. The excess leaves space after the playhead.
 const WHOLE: f64 = 1.15;
 
-/// The stretch of a run that is shown.
+/// The visible range of a run, in microseconds or events.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Window {
-    /// Whether it counts events and not time.
+    /// Whether the axis counts events instead of microseconds.
     pub compact: bool,
-    /// Where it begins.
+    /// Position of the left edge.
     pub from: f64,
-    /// How much of the run it shows.
+    /// Length of the visible range.
     pub span: f64,
-    /// Whether it keeps the playhead in sight.
+    /// Whether the window scrolls to keep the playhead visible.
     pub follows: bool,
 }
 
@@ -40,7 +41,8 @@ impl Default for Window {
 }
 
 impl Window {
-    /// Shows less (below 1) or more, while this place stays where it is.
+    /// Scales the span by `factor` while keeping the position `around` fixed on screen. A factor
+    /// below 1 zooms in.
     pub fn zoom(&mut self, factor: f64, around: f64, end: f64) {
         let least = if self.compact { LEAST_EVENTS } else { LEAST_US };
         let most = (end * WHOLE).max(if self.compact { 60.0 } else { FIRST_US });
@@ -50,21 +52,22 @@ impl Window {
         self.keep_within(end);
     }
 
-    /// Moves by a part of what is shown.
+    /// Scrolls by `fraction` of the span and stops following the playhead.
     pub fn pan(&mut self, part: f64, end: f64) {
         self.follows = false;
         self.from += part * self.span;
         self.keep_within(end);
     }
 
-    /// Shows the whole run so far.
+    /// Zooms to show the whole run.
     pub fn fit(&mut self, end: f64) {
         self.from = 0.0;
         self.span = end.max(1.0) * WHOLE;
         self.zoom(1.0, 0.0, end);
     }
 
-    /// Moves just so far that this place is in sight.
+    /// Scrolls to bring `position` into view, with a margin, unless it is already well inside the
+    /// window.
     pub fn reveal(&mut self, place: f64) {
         if place > self.from + self.span * 0.88 {
             self.from = place - self.span * 0.88;
@@ -73,7 +76,8 @@ impl Window {
         }
     }
 
-    /// Counts events instead of time, or the other way, around this moment.
+    /// Switches between the event axis and the time axis, keeping a similar range around the
+    /// playhead.
     pub fn turn(&mut self, compact: bool, moment: u64, time_us: u64, outline: &Outline) {
         if compact == self.compact {
             return;
@@ -107,7 +111,8 @@ impl Window {
     }
 }
 
-/// The steps between the marks of an axis, in ones, twos and fives.
+/// Returns the smallest tick interval (1, 2 or 5 times a power of ten) that divides `span` into at
+/// most `max_ticks` intervals.
 pub fn axis_step(span: f64, most: f64) -> f64 {
     let mut step = 1.0;
     loop {

@@ -1,4 +1,4 @@
-//! All fields of a message, by the paper's names.
+//! Inspector fields of an in-flight message, named as in the Raft paper.
 
 use raftworks_sim::{Body, Command, Flight, Invocation, Packet};
 
@@ -145,7 +145,7 @@ fn body_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
     }
 }
 
-/// The fields of the messages that the dissertation adds.
+/// Appends the fields of pre-vote, snapshot and read-index messages.
 fn duty_fields(body: &Body<Command>, fields: &mut Vec<Field>) {
     match body {
         Body::RequestPreVote { term, last, .. } => {

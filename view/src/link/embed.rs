@@ -232,7 +232,7 @@ mod tests {
         // Scenario text goes in the fragment.
         let own = decode_embed("?theme=dark", "#text=servers+3%0A").unwrap();
         assert_eq!(own.source, Source::Text("servers 3\n".to_owned()));
-        // So does a share link.
+        // A share link also goes in the fragment.
         let moment = "#v=2&scenario=leader-crash&seed=3&at=700&do=600+at+1s+crash+3";
         let link = decode_embed("?autoplay=0", moment).unwrap().link.unwrap();
         assert_eq!((link.seed, link.moment, link.actions.len()), (3, 700, 1));

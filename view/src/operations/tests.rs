@@ -1,4 +1,4 @@
-//! Operations are drawn where they happened.
+//! Tests for the layout and hit testing of the client history diagram.
 
 use super::super::run_of;
 use super::*;
@@ -35,8 +35,7 @@ fn bars_are_the_records_and_points_lie_within_them() {
     assert!(points > 100 && kinds.len() >= 5, "{points} {kinds:?}");
 }
 
-/// In the order of their points, what each client was told is what a plain store
-/// would have said.
+/// Replaying the operations in linearization order on a single register must reproduce every read.
 #[test]
 fn the_order_of_the_points_explains_the_answers() {
     let text = "servers 3\nclient pause 5ms keys 1 reads 50%\nclient pause 7ms keys 1 reads 50%\nat 800ms crash leader\n";
@@ -48,7 +47,7 @@ fn the_order_of_the_points_explains_the_answers() {
         .iter()
         .filter(|bar| bar.point_us.is_some())
         .collect();
-    // At one instant, what goes through the log comes before who reads it.
+    // At equal times, writes are ordered before reads.
     order.sort_by_key(|bar| {
         let record = history.get(bar.number).unwrap();
         (
@@ -126,7 +125,7 @@ fn what_is_drawn_is_found_again_and_leads_to_its_moments() {
     );
     let end = record.returned().unwrap();
     assert_eq!(moment_of(&run, bar.number, u64::MAX), Some(end.event + 1));
-    // The whole history stays in sight wherever the playhead is.
+    // The diagram does not depend on the playhead.
     let picture = all.draw(&window, (900.0, all.height()), Chosen::default(), 3_000_000);
     run.seek(100);
     assert_eq!(Operations::new(&run, 0, 3_000_000, 900.0), all);

@@ -1,4 +1,4 @@
-//! Clients in the picture: who asks, and for what.
+//! Draws the clients in the cluster view, each with its pending request or last result.
 
 use raftworks_sim::{Answer, Change, Client, Invocation, World};
 
@@ -10,11 +10,10 @@ use crate::pointed::Pointed;
 use crate::shorten;
 use crate::t;
 
-/// The longest key or value that is shown.
+/// Maximum number of characters shown of a key or value.
 const MOST_LETTERS: usize = 12;
 
-/// The clients for which there is room. The reader is one of them, who stands there when
-/// asked for, or once something was written in their name.
+/// Draws the clients that fit in the layout, which may include the user's own client (ID 0).
 pub(super) fn clients(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Part> {
     let drawn = layout.clients();
     let clients = world.clients().iter();
@@ -50,7 +49,7 @@ fn one(world: &World, client: &Client, layout: &Layout, look: &Look<'_>) -> Part
         number(16.0 * k)
     );
     drawing.path("face", &shoulders, None);
-    // The reader's own words stand on a button beside the picture of them.
+    // The user's own client is labelled by a button next to its icon instead.
     if !(is_reader && look.has_reader) {
         let size = (14.5 * k).max(13.0);
         let beside = Point {
@@ -90,7 +89,7 @@ fn one(world: &World, client: &Client, layout: &Layout, look: &Look<'_>) -> Part
     }
 }
 
-/// What a client asks for, or was told last.
+/// Describes the client's pending request, or otherwise its last result.
 fn said(client: &Client) -> String {
     let short = |text: &str| shorten(text, MOST_LETTERS);
     match (client.current(), client.last_completed()) {

@@ -1,5 +1,7 @@
-//! More messages on their way than anybody can tell apart: those of one direction are
-//! drawn as one, with their number.
+//! Aggregation of in-flight messages in the cluster view.
+//!
+//! When there are too many messages to draw individually, all messages with the same sender and
+//! receiver are drawn as one marker with a count.
 
 use raftworks_sim::{Address, Flight, MessageId, Term, World};
 
@@ -8,28 +10,28 @@ use super::{Layout, Moves, Part, Point};
 use crate::pointed::{Pointed, lane_of_end};
 use crate::{Selection, term_class, words};
 
-/// With more messages than this, those of one direction are one.
+/// Maximum number of in-flight messages that are drawn individually.
 pub(super) const MOST_MESSAGES: usize = 250;
 
-/// The two ends, the sender first.
+/// A sender and a receiver, in that order.
 pub(super) type Ends = (Address, Address);
 
-/// All messages of one direction, as they are drawn.
+/// All in-flight messages from one sender to one receiver.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct CrowdView {
     ends: Ends,
     count: usize,
-    /// The latest of their terms.
+    /// Highest term among the messages.
     term: Term,
     of: Pointed,
 }
 
-/// Whether there are so many messages.
+/// Returns whether there are too many in-flight messages to draw individually.
 pub(super) fn is_crowded(world: &World) -> bool {
     world.flights().nth(MOST_MESSAGES).is_some()
 }
 
-/// The messages of each direction in which there are any, in the order of their ends.
+/// Groups the in-flight messages by sender and receiver, in lane order. Empty groups are omitted.
 pub(super) fn by_direction(world: &World) -> impl Iterator<Item = (Ends, Vec<&Flight>)> {
     let servers = world.hosts().len();
     let lanes = servers + world.clients().len();
@@ -47,7 +49,7 @@ pub(super) fn by_direction(world: &World) -> impl Iterator<Item = (Ends, Vec<&Fl
     })
 }
 
-/// One for each direction.
+/// Returns one group for each direction that has messages in flight.
 pub(super) fn crowds(world: &World) -> Vec<CrowdView> {
     let crowd = |(ends, flights): (Ends, Vec<&Flight>)| {
         let latest = flights.iter().max_by_key(|flight| flight.id.term)?.id;
@@ -97,7 +99,7 @@ mod tests {
 
     #[test]
     fn messages_are_drawn_one_by_one_as_long_as_they_can_be_told_apart() {
-        // A leader of 25 servers whose messages take long.
+        // High latency and frequent heartbeats keep many messages in flight.
         let text = "servers 25\nlatency 900ms\nheartbeat 20ms\nelection-timeout 3s..6s\n";
         let mut run = run_of(text, 1);
         let (mut few, mut many) = (0, 0);

@@ -1,8 +1,8 @@
-//! A picture that moves by itself: a stretch of a run as one drawing, with CSS alone.
+//! Renders part of a run as a self-contained SVG that is animated by CSS alone.
 //!
-//! It is filmed event by event. Whatever looks the same for a while is drawn once, and is
-//! seen for that while; what moves between events gets its way as keyframes. A stretch
-//! without length is a still.
+//! The run is recorded event by event. Each distinct piece of markup is written once, with
+//! keyframes that make it visible at the right times and move it between events. A time range of
+//! zero length produces a still image.
 
 mod scene;
 mod seen;
@@ -21,40 +21,40 @@ use scene::Scene;
 pub use scene::Subject;
 use seen::{Place, Seen, Sheet};
 
-/// Below the picture there is room for a sentence, in CSS pixels.
+/// Height reserved for the caption below the drawing, in CSS pixels.
 const CAPTION: f64 = 64.0;
-/// How large its letters are at most.
+/// Maximum font size of a caption's first sentence.
 const LETTERS: f64 = 22.0;
-/// How large those of what follows it are, and how high its lines.
+/// Font size and line height of the rest of a caption.
 const SMALL_LETTERS: f64 = 15.0;
 const SMALL_LINE: f64 = 21.0;
-/// Of a longer text, in characters, a moving picture shows the first sentence.
+/// Caption length, in characters, above which an animation shows only the first sentence.
 const MOST_READ: usize = 100;
-/// What only a selection makes visible.
+/// Identifies the selection outline, which recordings omit.
 const MARK: &str = "class=\"mark\"";
-/// What drains.
+/// Identifies the election timeout ring.
 const RING: &str = "class=\"patience\"";
 
-/// What is filmed.
+/// Options for [`record`].
 #[derive(Clone, Copy, Debug)]
 pub struct Cut {
-    /// What is drawn.
+    /// The view to draw.
     pub subject: Subject,
-    /// How large the picture is.
+    /// Size of the image.
     pub room: Room,
-    /// Where it begins.
+    /// Start of the time range.
     pub from: Time,
-    /// Where it ends.
+    /// End of the time range. If it equals `from`, the result is a still image.
     pub until: Time,
-    /// Whether what the scenario says stands in the picture.
+    /// Whether to draw the scenario's captions.
     pub has_captions: bool,
-    /// What its rules are called, so that several can stand in one document.
+    /// Prefix for CSS class and keyframe names, so that several animations can share a document.
     pub name: &'static str,
 }
 
 impl Cut {
-    /// What is read of a text: all of it, but where something moves, long ones would hold that
-    /// up.
+    /// Returns the part of a caption to show. Animations reduce long captions to their first
+    /// sentence, because waiting for them to be read would stall playback.
     fn read<'a>(&self, text: &'a str) -> &'a str {
         let is_long = text.chars().count() > MOST_READ;
         let is_long = is_long && self.has_captions && self.from < self.until;
@@ -62,21 +62,21 @@ impl Cut {
     }
 }
 
-/// What came of it.
+/// A recorded animation or still image.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Film {
-    /// The picture, as the inside of an SVG element.
+    /// The contents of the `<svg>` element.
     pub picture: String,
-    /// What moves it.
+    /// The CSS rules that animate the markup. Empty for a still image.
     pub motion: String,
-    /// How long it is, in milliseconds.
+    /// Duration of one loop, in milliseconds.
     pub length_ms: f64,
-    /// What the scenario says in it.
+    /// The captions that occur in the time range, in order.
     pub said: Vec<String>,
     size: (f64, f64),
 }
 
-/// Films a run from where it stands.
+/// Records `run` from its current position to the end of the time range in `options`.
 pub fn film(mut run: Run, cut: &Cut) -> Film {
     let mut room = cut.room;
     let lines = if cut.has_captions {
@@ -113,7 +113,7 @@ pub fn film(mut run: Run, cut: &Cut) -> Film {
         reel.take(world, (now_ms, now_ms + passes_ms), (from, until));
         now_ms += passes_ms;
         left_ms -= passes_ms;
-        // A sentence stands as long as it takes to read it.
+        // Freeze the frame until there has been enough time to read the caption.
         let is_last = next.is_none() || next_said == Some(run.moment());
         if is_last && left_ms > 0.0 && cut.from < cut.until {
             reel.take(world, (now_ms, now_ms + left_ms), (until, until));
@@ -125,7 +125,7 @@ pub fn film(mut run: Run, cut: &Cut) -> Film {
     }
 }
 
-/// How many lines the words take that follow the first sentence of a text.
+/// Returns the maximum number of small-print lines that any caption in the time range needs.
 fn most_lines(run: &Run, cut: &Cut) -> usize {
     let (mut ahead, mut most) = (run.fork(), 0);
     loop {
@@ -151,7 +151,7 @@ fn headline(text: &str, room: Room) -> (&str, &str) {
     (first, rest)
 }
 
-/// What follows the first sentence, line by line.
+/// Word-wraps the small print that follows a caption's first sentence.
 fn small_lines(text: &str, room: Room) -> Vec<String> {
     let letters = ((room.width - 48.0) / 0.5 / SMALL_LETTERS) as usize;
     let mut lines: Vec<String> = Vec::new();
@@ -167,9 +167,9 @@ fn small_lines(text: &str, room: Room) -> Vec<String> {
     lines
 }
 
-/// What was filmed so far.
+/// A recording in progress.
 struct Reel {
-    /// So much room there is for what follows a sentence.
+    /// Number of lines reserved for the small print of captions.
     lines: usize,
     scene: Scene,
     cut: Cut,
@@ -178,7 +178,7 @@ struct Reel {
 }
 
 impl Reel {
-    /// What the scenario says at this moment.
+    /// Records the current caption and returns its localized text.
     fn say(&mut self, world: &World) -> String {
         let text = world.caption().map(|caption| told(world, &caption.text));
         let text = text.unwrap_or_default();
@@ -187,8 +187,8 @@ impl Reel {
         text
     }
 
-    /// Films what lies between two events: for so long, in milliseconds, and from when to
-    /// when.
+    /// Records the interval between two events. `shown` is the interval in animation milliseconds;
+    /// `from` and `until` are its bounds in simulated time.
     fn take(&mut self, world: &World, shown: (f64, f64), (from, until): (Time, Time)) {
         let is_still = self.cut.from == self.cut.until;
         if shown.0 >= shown.1 && !is_still {
@@ -202,8 +202,8 @@ impl Reel {
         let ends = [(shown.0, from), (shown.1, until)];
         let mut place = 0;
         for part in self.scene.parts(world, &look) {
-            // What is shown strongly, where it makes a difference; else all would be drawn anew
-            // with each sentence.
+            // Add the topic's class only to parts whose appearance depends on it. Otherwise every
+            // caption would duplicate every part.
             let differs = match part.moves {
                 Moves::Message(_) | Moves::Crowd(_) => true,
                 Moves::Patience(_) => about == Some(Topic::Patience),
@@ -220,7 +220,7 @@ impl Reel {
                 markup.push_str("</title>");
             }
             let key = match part.moves {
-                // One heartbeat looks like the last one.
+                // Key messages by appearance, so that successive heartbeats reuse one element.
                 Moves::Message(_) => [markup.as_str(), &part.inside].concat(),
                 _ => [part.key.as_str(), &markup].concat(),
             };
@@ -262,7 +262,8 @@ impl Reel {
         for seen in &self.seen {
             seen.write(&whole, &mut sheet, &mut picture);
         }
-        // A picture with words is understood at its end; the page goes on from the beginning.
+        // Choose the frame to show under `prefers-reduced-motion`. With captions, the last frame is
+        // the most informative. Without them, use the first, where the playground takes over.
         let rest_ms = if self.cut.has_captions {
             (length_ms - 10.0).max(0.0)
         } else {
@@ -278,7 +279,7 @@ impl Reel {
     }
 }
 
-/// How much of a message can be seen.
+/// Returns the opacity of a part at `time`. Only messages fade.
 fn opacity(world: &World, part: &Part, time: Time) -> f64 {
     let Moves::Message(id) = part.moves else {
         return 1.0;
@@ -287,7 +288,7 @@ fn opacity(world: &World, part: &Part, time: Time) -> f64 {
     flight.map_or(1.0, |flight| message_opacity(flight, time.0))
 }
 
-/// The elements of a drawing, one by one, out of their groups.
+/// Iterates over the leaf elements of SVG markup, flattening groups.
 fn elements(inside: &str) -> impl Iterator<Item = &str> {
     let mut rest = inside;
     std::iter::from_fn(move || {
@@ -306,11 +307,11 @@ fn elements(inside: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// What is said below the picture: the first sentence, on one line or two, and smaller what
-/// follows it.
+/// Renders a caption as SVG text elements: the first sentence on one or two lines, and the rest in
+/// small print.
 fn caption(text: &str, room: Room, lines: usize) -> Vec<String> {
     let (text, more) = headline(text, room);
-    // A letter is about half as wide as it is high.
+    // A character is about half as wide as the font size.
     let fits = |letters: usize| (room.width - 32.0) / 0.54 / letters.max(1) as f64;
     let letters = text.chars().count();
     let (large, size) = match halves(text).filter(|_| fits(letters) < LETTERS) {
@@ -341,7 +342,7 @@ fn caption(text: &str, room: Room, lines: usize) -> Vec<String> {
 }
 
 impl Film {
-    /// What is to be seen, for those who cannot see it.
+    /// Returns the alternative text: the captions, or a generic description if there are none.
     pub fn alt(&self) -> String {
         if self.said.is_empty() {
             t!("cluster-cluster").to_owned()
@@ -350,7 +351,8 @@ impl Film {
         }
     }
 
-    /// As a file of its own, which brings the colours that it needs.
+    /// Renders a standalone SVG document with an embedded style sheet. `theme` sets its
+    /// `data-theme` attribute and is not escaped.
     pub fn to_svg(&self, theme: Option<&str>) -> String {
         let ((width, height), mut text) = (self.size, String::new());
         let theme = theme.map_or(String::new(), |theme| format!(" data-theme=\"{theme}\""));

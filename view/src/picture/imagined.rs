@@ -1,4 +1,5 @@
-//! What a laboratory shows of servers and links, instead of what they do.
+//! The what-if overlay, with which a lab shows hypothetical failures and quorums in the cluster
+//! view.
 
 use raftworks_sim::{ServerId, World};
 
@@ -6,23 +7,23 @@ use super::layout::Layout;
 use super::svg::{Drawing, path_through};
 use super::{Look, Part};
 
-/// The cluster as it would be.
+/// A hypothetical cluster state, drawn in place of the actual one.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Imagined {
-    /// Servers that take no part.
+    /// Servers to draw as down. All others are drawn as up.
     pub off: Vec<ServerId>,
-    /// What stands beside servers.
+    /// Labels that replace the servers' roles.
     pub labels: Vec<(ServerId, String)>,
-    /// Servers that decide together.
+    /// Sets of servers to outline as quorums.
     pub together: Vec<Vec<ServerId>>,
-    /// Whether they do harm by it.
+    /// Whether the quorums are unsafe and should be drawn as an error.
     pub is_wrong: bool,
-    /// Directions of links that are the other way round: cut where they are open.
+    /// Directed links whose state is inverted: cut if they actually work, and vice versa.
     pub links: Vec<(ServerId, ServerId)>,
 }
 
 impl Look<'_> {
-    /// Whether nothing gets from one server to another.
+    /// Returns whether the link from `from` to `to` is cut, taking the overlay into account.
     pub(super) fn is_cut(&self, world: &World, from: ServerId, to: ServerId) -> bool {
         let is_cut = world.link(from, to).is_some_and(|link| link.cut);
         let turned = |imagined: &Imagined| imagined.links.contains(&(from, to));
@@ -30,7 +31,7 @@ impl Look<'_> {
     }
 }
 
-/// What is around those who decide together.
+/// Draws an outline around each quorum of the overlay.
 pub(super) fn together(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Part> {
     let Some(imagined) = look.what_if else {
         return Vec::new();

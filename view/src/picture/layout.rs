@@ -1,9 +1,11 @@
-//! Where everything stands in the picture of a cluster.
+//! Layout of the cluster view.
 //!
-//! It is laid out in CSS pixels, not in a drawing that is scaled: letters are never
-//! smaller than they should be. Servers stand on a ring, server 1 on top, then clockwise.
-//! Beside each there is room for what it is and for the end of its log; in a narrow
-//! picture that room is above and below.
+//! Servers form a ring, with server 1 at the top and the rest following clockwise. Each has a label
+//! with its role and the tail of its log, placed beside it or, in a narrow viewport, above or below
+//! it.
+//!
+//! The layout is computed in CSS pixels for the actual viewport, rather than scaled from a fixed
+//! size, so that text never shrinks below a legible size.
 
 use std::f64::consts::{PI, TAU};
 use std::ops::Range;
@@ -12,74 +14,75 @@ use raftworks_sim::{Address, ServerId};
 
 use super::svg::Point;
 
-/// A picture that is narrower has its labels above and below the servers.
+/// Viewport width below which labels go above and below the servers.
 const NARROW: f64 = 400.0;
-/// In a picture that is lower, less of the logs is shown.
+/// Viewport height below which fewer log entries are shown.
 const SMALL: f64 = 380.0;
-/// One that is lower still has no room for clients.
+/// Viewport height below which clients are omitted.
 const ROOM_FOR_CLIENTS: f64 = 280.0;
-/// In a narrow picture, a client stands in a line of its own above the servers.
+/// Height of the row above the servers that holds the client in a narrow viewport.
 const LINE_FOR_CLIENT: f64 = 48.0;
-/// Of more servers than this, only those that matter have a label.
+/// Maximum cluster size in which every server is labelled.
 const MOST_LABELLED: usize = 9;
-/// A smaller server has no room for its term.
+/// Minimum server radius for showing the term.
 const ROOM_FOR_TERM: f64 = 23.0;
-/// Where labels leave less than this for a server, the picture goes without them.
+/// Minimum server radius with labels. Below it, the labels are dropped to free up space.
 const ROOM_FOR_LABELS: f64 = 15.0;
-/// A picture that is lower has none in any case.
+/// Viewport height below which labels are always dropped.
 const FLAT: f64 = 180.0;
 
-/// The room that a picture has.
+/// The area available for a drawing.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Room {
-    /// In CSS pixels.
+    /// Width, in CSS pixels.
     pub width: f64,
-    /// In CSS pixels.
+    /// Height, in CSS pixels.
     pub height: f64,
-    /// Whether it is read from the last row of a lecture hall.
+    /// Whether to draw everything larger, for presentation mode.
     pub wall: bool,
-    /// Whether buttons lie in its lower corners.
+    /// Whether to leave space for buttons in the bottom corners.
     pub corners: bool,
 }
 
-/// Where a server's label stands.
+/// Position of a label relative to its server.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Side {
-    /// To its right.
+    /// To the right of the server.
     Right,
-    /// To its left.
+    /// To the left of the server.
     Left,
-    /// Above it.
+    /// Above the server.
     Above,
-    /// Below it.
+    /// Below the server.
     Below,
 }
 
-/// Where everything stands.
+/// Positions and sizes of the elements of the cluster view, in CSS pixels.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Layout {
-    /// The room.
+    /// The area that the layout fills.
     pub room: Room,
-    /// What everything is multiplied by; 1 in a picture of 800 by 600.
+    /// Scale factor for all sizes; 1 in a viewport of 800 × 600.
     pub scale: f64,
-    /// Of a server.
+    /// Radius of a server.
     pub radius: f64,
-    /// How wide a cell of a log is.
+    /// Width of a log cell.
     pub cell: f64,
-    /// How many of them are shown.
+    /// Number of log cells shown per server.
     pub columns: u64,
-    /// Whether labels stand above and below.
+    /// Whether the viewport is so narrow that labels go above and below the servers.
     pub narrow: bool,
-    /// Whether there is room for labels at all.
+    /// Whether labels are drawn at all.
     pub has_labels: bool,
-    /// The middle of the ring.
+    /// Centre of the ring.
     pub centre: Point,
     servers: Vec<(Point, Side)>,
     clients: Range<u32>,
 }
 
 impl Layout {
-    /// Where so many servers stand, and these clients.
+    /// Lays out `servers` servers and the clients with the given IDs, dropping the labels if they
+    /// do not fit.
     pub fn new(room: Room, servers: usize, clients: Range<u32>) -> Layout {
         let layout = Layout::fitted(room, servers, clients.clone(), true);
         let is_tight = layout.radius < ROOM_FOR_LABELS && layout.labels_all();
@@ -120,7 +123,7 @@ impl Layout {
             clients,
         };
         layout.place(servers);
-        // Many servers are smaller, so that none touches another.
+        // Shrink the servers until they are far enough apart.
         while layout.is_crowded() && scale > 0.1 {
             scale *= 0.94;
             layout.radius = 37.0 * scale;
@@ -130,8 +133,8 @@ impl Layout {
         layout
     }
 
-    /// Clients stand one below the other in the upper left corner, down to the first server that
-    /// is in their way. The reader and one more are there in any case.
+    /// Limits the column of clients in the top left corner so that it ends above the first server
+    /// in its way. At least two clients are kept.
     fn fit_clients(&mut self) {
         let k = self.scale;
         let reach = self.client(0).x + self.client_size() + (125.0 * k).max(115.0);
@@ -156,7 +159,7 @@ impl Layout {
             .collect();
         let (k, r) = (self.scale, self.radius);
         let Room { width, height, .. } = self.room;
-        // How far the ring reaches, in radii.
+        // Extent of the ring, in radii.
         let furthest = (0..count).map(|place| angle(place).sin().abs());
         let wide = 2.0 * furthest.fold(0.5, f64::max);
         let lowest = (0..count).map(|place| angle(place).cos());
@@ -181,7 +184,7 @@ impl Layout {
             self.tail().max(2.0 * r + 28.0 * k) + 16.0
         } else {
             let labels = 2.0 * (self.tail() + self.off()) + 48.0 * k;
-            // Where only a few servers have a label, the ring may be wider.
+            // If only a few servers are labelled, the ring can take more of the width.
             let most = if count > MOST_LABELLED { 0.35 } else { 1.0 };
             labels.min(most * width)
         };
@@ -193,8 +196,8 @@ impl Layout {
         let around = if self.narrow { 28.0 } else { 84.0 * k };
         let across = (width - beside).max(20.0) / wide;
         let down = (height - 2.0 * r - around - above - below - floor).max(20.0) / high;
-        // A ring, and a little higher or wider than one where there is room. Labels above and
-        // below need it wider.
+        // Stretch the ring into a slight ellipse if there is space. Labels above and below the
+        // servers need a wider one.
         let widest = if self.narrow { 2.0 } else { 1.3 };
         let (rx, ry) = (across.min(widest * down), down.min(1.16 * across));
         let spare = height - floor - above - below - high * ry;
@@ -229,7 +232,8 @@ impl Layout {
         })
     }
 
-    /// Above and below there is room for the labels of five servers; of more, there may not be.
+    /// Returns whether a label overlaps a server. This can happen only in a narrow viewport with
+    /// more than five servers.
     fn has_label_on_a_server(&self) -> bool {
         let covers = |(at, side): &(Point, Side)| {
             let far = self.radius + 14.0 + self.cell_height() / 2.0;
@@ -243,15 +247,15 @@ impl Layout {
         self.narrow && self.servers.len() > 5 && self.servers.iter().any(covers)
     }
 
-    /// From a server's middle to its label.
+    /// Returns the distance from a server's centre to a label beside it.
     pub fn off(&self) -> f64 {
-        // Where many stand close together, it clears the next one, too.
+        // In a large cluster, the label must also clear the neighbouring server.
         let radii = if self.labels_all() { 1.0 } else { 3.0 };
         radii * self.radius + 20.0 * self.scale
     }
 
-    /// How far to the right the label above or below this place stands. Where many servers stand
-    /// close together, it leans away from the next one.
+    /// Returns the horizontal shift of a label above or below the server at `at`. In a large
+    /// cluster, labels shift outwards to avoid the neighbouring server.
     pub fn lean(&self, at: Point) -> f64 {
         if self.labels_all() || self.narrow {
             return 0.0;
@@ -259,29 +263,30 @@ impl Layout {
         (at.x - self.centre.x) / at.distance(self.centre).max(1.0) * self.tail()
     }
 
-    /// How wide the end of a log is.
+    /// Returns the width of the log tail shown in a label.
     pub fn tail(&self) -> f64 {
         self.columns as f64 * (self.cell + 2.0) - 2.0
     }
 
-    /// How high a cell of a log is.
+    /// Returns the height of a log cell.
     pub fn cell_height(&self) -> f64 {
         self.cell + 3.0
     }
 
-    /// The middle of a server, and where its label stands.
+    /// Returns a server's centre and the side of its label. Unknown IDs map to the centre of the
+    /// ring.
     pub fn server(&self, id: ServerId) -> (Point, Side) {
         let place = (id.0 as usize).wrapping_sub(1);
         let known = self.servers.get(place).copied();
         known.unwrap_or((self.centre, Side::Right))
     }
 
-    /// Whether every server has a label.
+    /// Returns whether the cluster is small enough to label every server.
     pub fn labels_all(&self) -> bool {
         self.servers.len() <= MOST_LABELLED
     }
 
-    /// Whether a server has room for its term.
+    /// Returns whether servers are large enough to show their term.
     pub fn has_terms(&self) -> bool {
         self.radius >= ROOM_FOR_TERM
     }
@@ -294,7 +299,7 @@ impl Layout {
         }
     }
 
-    /// The clients that are drawn: as many as there is room for.
+    /// Returns the IDs of the clients that fit in the viewport.
     pub fn clients(&self) -> Range<u32> {
         let first = self.clients.start;
         if self.room.height < ROOM_FOR_CLIENTS {
@@ -307,7 +312,8 @@ impl Layout {
         first..self.clients.end.min(first + fit.max(1))
     }
 
-    /// The middle of a client. Those that are not drawn share a place with one that is.
+    /// Returns a client's centre. A client that is not drawn gets the position of the nearest one
+    /// that is.
     pub fn client(&self, id: u32) -> Point {
         let (k, drawn) = (self.scale, self.clients());
         let last = drawn.end.saturating_sub(1).max(drawn.start);
@@ -318,24 +324,25 @@ impl Layout {
         }
     }
 
-    /// Half the side of a client.
+    /// Returns half the side length of a client's icon.
     pub fn client_size(&self) -> f64 {
         19.0 * self.scale
     }
 
-    /// The middle of what sends and receives, and how far from there its messages begin.
+    /// Returns the centre of a server or client, and the distance from it at which messages start
+    /// and end.
     pub fn end(&self, address: Address) -> (Point, f64) {
         match address {
             Address::Server(id) => (self.server(id).0, self.radius + 20.0 * self.scale),
             Address::Client(id) => (
                 self.client(id.0),
-                // What it asks for stands beside it.
+                // Leave space for the request text beside the client.
                 self.client_size() + 96.0 * self.scale,
             ),
         }
     }
 
-    /// The edge of a hexagon around a place.
+    /// Returns the vertices of a regular hexagon centred on `at`, clockwise from the top.
     pub fn hexagon(at: Point, radius: f64) -> impl Iterator<Item = Point> {
         (0..6).map(move |corner| {
             let angle = f64::from(corner) * PI / 3.0;
@@ -343,8 +350,9 @@ impl Layout {
         })
     }
 
-    /// A line through the ring that leaves the servers from `first` to before `second` on
-    /// one side: its ends, and the middle that it is bent towards.
+    /// Returns the start, control point and end of a quadratic Bézier curve that divides the ring.
+    /// The curve crosses the ring just after the servers at the zero-based indexes `first` and
+    /// `second`.
     pub fn cut_line(&self, first: usize, second: usize) -> [Point; 3] {
         let count = self.servers.len().max(1);
         let between = |place: usize| {

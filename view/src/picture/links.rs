@@ -1,5 +1,5 @@
-//! What is drawn between servers and stands still: links, the line of a partition, and the
-//! messages that led to a violation.
+//! Static elements between the servers in the cluster view: links, the partition line, and arrows
+//! for the messages that led to a violation.
 
 use std::fmt::Write as _;
 
@@ -11,19 +11,19 @@ use super::{Layout, Look, Moves, Part, Point};
 use crate::pointed::Pointed;
 use crate::{Selection, diagram::lane_of, words};
 
-/// A link as it is drawn.
+/// The state of a link that affects how it is drawn.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct LinkView {
     pub(super) ends: (ServerId, ServerId),
-    /// Whether it is cut on the way there, and on the way back.
+    /// Whether the link is cut in the forward and in the reverse direction.
     is_cut: (bool, bool),
-    /// Whether it works, and a leader or a candidate is at one end.
+    /// Whether the link works and has a leader or candidate at one end.
     used: bool,
     chosen: bool,
 }
 
-/// The links between the servers. Of many, those that carry nothing and are not cut would only
-/// be a grey ball.
+/// Returns the links to draw. Large clusters omit links that are idle, intact and not selected, to
+/// avoid clutter.
 pub(super) fn links(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<LinkView> {
     let hosts = world.hosts();
     let busy = |host: &Host| host.node().role() != Role::Follower;
@@ -88,7 +88,7 @@ fn ends_of_link(layout: &Layout, a: ServerId, b: ServerId) -> (Point, Point) {
     (from.towards(to, gap), to.towards(from, gap))
 }
 
-/// A triangle whose point is at `tip`, away from `from`.
+/// Draws an arrowhead at `tip` that points away from `from`.
 fn arrow_head(drawing: &mut Drawing, class: &str, tip: Point, from: Point, scale: f64) {
     let length = from.distance(tip).max(1.0);
     let (ux, uy) = ((tip.x - from.x) / length, (tip.y - from.y) / length);
@@ -102,7 +102,7 @@ fn arrow_head(drawing: &mut Drawing, class: &str, tip: Point, from: Point, scale
     drawing.path(class, &path_through(corners, true), None);
 }
 
-/// The line between two sides that cannot talk, when they are neighbours on the ring.
+/// Draws the partition line, if there are exactly two sides and each is contiguous on the ring.
 pub(super) fn cut(world: &World, layout: &Layout) -> Option<Part> {
     let sides = sides(world);
     let count = sides.len();
@@ -132,7 +132,7 @@ pub(super) fn cut(world: &World, layout: &Layout) -> Option<Part> {
     Some(Part::drawn("partition", "cut-line", drawing.into_text()))
 }
 
-/// The messages that led to a violation.
+/// Draws an arrow for each message that led to a violation.
 pub(super) fn arrows(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Part> {
     let all = look.arrows.iter().enumerate();
     all.map(|(place, (from, to, label, guilty))| {

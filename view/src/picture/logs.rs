@@ -1,5 +1,7 @@
-//! The logs of a cluster as a picture: a row for each server, aligned by index. Filled is
-//! committed, hollow is not known to be; the number is the term.
+//! Draws the servers' logs as an SVG table with one row per server, aligned by index.
+//!
+//! Each cell shows its entry's term. It is filled if the server knows that the entry is committed,
+//! and hollow otherwise.
 
 use raftworks_sim::World;
 
@@ -8,18 +10,18 @@ use super::{Part, Point, Room};
 use crate::Selection;
 use crate::logs::{CellView, RowView, logs, rows};
 
-/// Room for the names of servers, in CSS pixels.
+/// Width reserved for the server names, in CSS pixels.
 const NAMES: f64 = 128.0;
-/// How large a cell is at most, and how far one is from the next.
+/// Maximum cell size and the gap between cells, in CSS pixels.
 const CELL: f64 = 44.0;
 const GAP: f64 = 3.0;
 /// The smallest cell that still has room for a two-digit term.
 const NARROWEST_CELL: f64 = 17.0;
-/// Above the cells stands their index.
+/// Height of the header row of indexes, and the outer margin, in CSS pixels.
 const HEAD: f64 = 26.0;
 const MARGIN: f64 = 20.0;
 
-/// Where everything stands. It does not move while entries come and go.
+/// Geometry of the table. It stays fixed during an animation, so that cells do not move.
 pub(super) struct Table {
     first: u64,
     columns: u64,
@@ -29,7 +31,7 @@ pub(super) struct Table {
 }
 
 impl Table {
-    /// In so much room, with the end of the logs as they are in this world.
+    /// Lays out the table so that the end of the longest log in `world` is visible.
     pub(super) fn new(room: Room, world: &World) -> Table {
         let rows = world.hosts().len().max(1) as f64;
         let high = (room.height - HEAD - 2.0 * MARGIN) / rows - GAP;
@@ -39,7 +41,7 @@ impl Table {
         let wide = (width / (longest + 1) as f64).floor() - GAP;
         let cell = high.min(wide.max(NARROWEST_CELL)).clamp(10.0, CELL);
         let fit = (width / (cell + GAP)).floor().max(1.0) as u64;
-        // One is left empty: that is where the next entry goes.
+        // Leave one empty column for the next entry.
         let columns = fit.min(longest + 1).max(1);
         let wide = columns as f64 * (cell + GAP) + NAMES;
         Table {
@@ -51,7 +53,7 @@ impl Table {
         }
     }
 
-    /// The logs as they are.
+    /// Draws the header and one row per server.
     pub(super) fn parts(&self, world: &World) -> Vec<Part> {
         let all = 0..world.hosts().len();
         let rows = rows(world, self.first, self.columns, &all);
@@ -102,7 +104,7 @@ impl Table {
         };
         let open = if entry.committed { "" } else { " open" };
         let term = &entry.term_class;
-        // The edge of a hollow one is drawn around its middle.
+        // Inset hollow cells, because an SVG stroke is centred on the outline.
         let (inset, size) = if entry.committed {
             (0.0, size)
         } else {

@@ -1,4 +1,4 @@
-//! Messages on their way: what each looks like.
+//! Draws the in-flight messages in the cluster view.
 
 use std::borrow::Cow;
 
@@ -14,39 +14,37 @@ use crate::pointed::Pointed;
 use crate::t;
 use crate::{Selection, term_class, words};
 
-/// A message as it is drawn. Where it is changes with each frame.
+/// The appearance of an in-flight message. Its position is computed separately for each frame.
 #[derive(Clone, PartialEq, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is drawn on its own")]
 pub(super) struct MessageView {
-    /// Its name.
     id: MessageId,
-    /// Whether it answers another one: then it is hollow.
+    /// Whether the message is a reply. Replies are drawn hollow.
     reply: bool,
-    /// What stands inside.
+    /// Symbol drawn inside the circle.
     sign: Cow<'static, str>,
-    /// Heartbeats and their answers are small.
+    /// Whether the message is routine, such as a heartbeat or an acknowledgement.
     small: bool,
-    /// Whether it is between a client and a server.
+    /// Whether the message is a client request or response.
     client: bool,
-    /// Whether it will not arrive.
+    /// Whether the message will be lost.
     doomed: bool,
-    /// Whether it is held.
+    /// Whether delivery is on hold.
     held: bool,
-    /// Whether an attacker made it, or changed it.
+    /// Whether an attacker forged or modified the message.
     forged: bool,
-    /// Whether it has entries.
+    /// Whether the message carries log entries.
     carries: bool,
-    /// Whether words beside it say what it is.
+    /// Whether to draw an explanatory note beside the message.
     noted: bool,
-    /// Whether it is selected.
     chosen: bool,
-    /// Its ends, and what it carries.
+    /// The message's endpoints and entries, for hover highlighting.
     of: Pointed,
 }
 
 impl MessageView {
-    /// A filled circle for a request, a hollow one for an answer, with what it carries inside,
-    /// and behind it a tail that says where it comes from.
+    /// Draws the message at the origin: a circle with its symbol, and a trail that points back to
+    /// the sender.
     pub(super) fn draw(&self, layout: &Layout) -> Part {
         let k = layout.scale.max(0.75);
         let size = match (self.reply, self.sign.is_empty()) {
@@ -81,7 +79,7 @@ impl MessageView {
             drawing.text("sign", below, letter, Anchor::Middle, &self.sign);
         }
         if self.noted && !layout.narrow {
-            // Over what it leaves behind, so that it is never below whom it comes to.
+            // Extend the note back over the trail, so that the receiver never covers it.
             let across = layout.end(self.id.to).0.x - layout.end(self.id.from).0.x;
             let (x, anchor) = if across < 0.0 {
                 (-size, Anchor::Start)
@@ -123,7 +121,7 @@ impl MessageView {
         class
     }
 
-    /// For those who hear the page.
+    /// Returns the accessible name, for screen readers.
     fn name(&self) -> String {
         let mut name = words::message(self.id);
         if self.held {
@@ -138,7 +136,7 @@ impl MessageView {
         name
     }
 
-    /// The class that colours it.
+    /// Returns the CSS class that sets the colour.
     fn term_class(&self) -> String {
         if self.client {
             "of-client".to_owned()
@@ -148,7 +146,7 @@ impl MessageView {
     }
 }
 
-/// The messages on their way, but for those of clients that are not drawn.
+/// Returns the in-flight messages, except those to or from clients that are not drawn.
 pub(super) fn messages(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<MessageView> {
     let is_write = |flight: &&Flight| match flight.id.to {
         Address::Server(id) => carries_entries(flight) && world.host(id).is_some_and(Host::is_up),
@@ -180,7 +178,7 @@ fn carries_entries(flight: &Flight) -> bool {
     }
 }
 
-/// A message on its way, of which nothing is said.
+/// Builds the view of a message, unselected and without a note.
 fn message(flight: &Flight, servers: usize) -> MessageView {
     let (sign, small) = sign(&flight.packet);
     let client = matches!(flight.id.kind, MessageKind::Request | MessageKind::Response);
@@ -201,7 +199,7 @@ fn message(flight: &Flight, servers: usize) -> MessageView {
     }
 }
 
-/// What stands inside a message, and whether it is small.
+/// Returns the symbol for a packet, and whether the packet is routine.
 fn sign(packet: &Packet) -> (Cow<'static, str>, bool) {
     match packet {
         Packet::Raft(message) => match &message.body {

@@ -1,9 +1,10 @@
-//! The picture of a cluster: servers on a ring, links, messages on their way, clients.
+//! The cluster view: an SVG drawing of the servers in a ring, their links, the in-flight messages
+//! and the clients.
 //!
-//! It is made as parts, each an SVG group with a name of its own, so that the page
-//! changes only those that are different. `film` makes files of them that move by themselves.
-//! `layout` says where things stand, `painter` puts servers, links and messages together, and
-//! `moving` knows what moves between two events.
+//! The drawing is a list of [`SvgPart`]s, each an SVG group with a stable key, so that the front
+//! end can patch only the groups that changed. [`ClusterLayout`] positions the elements, and
+//! [`Painter`] draws them once per event. Between events, [`poses`] gives the positions of the
+//! messages and the state of the election timeout rings for each frame.
 
 mod client;
 mod crowds;
@@ -39,7 +40,7 @@ pub use svg::Point;
 use crate::Selection;
 use crowds::Ends;
 
-/// The class of a picture that is about this.
+/// Returns the CSS class that emphasizes the elements related to `topic`.
 pub fn class_of(topic: Topic) -> &'static str {
     match topic {
         Topic::Writes => "about-writes",
@@ -54,56 +55,57 @@ pub fn class_of(topic: Topic) -> &'static str {
     }
 }
 
-/// How the cluster is looked at.
+/// UI state that affects how the cluster is drawn.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Look<'a> {
-    /// What is selected.
+    /// The selected element.
     pub selection: Selection,
-    /// What the moment is about.
+    /// Topic of the current caption, which determines the details that are emphasized.
     pub about: Option<Topic>,
-    /// The servers that the reader is asked to do something to.
+    /// Servers that the scenario invites the user to act on.
     pub invited: &'a [ServerId],
-    /// The servers on one side of a partition that is being drawn.
+    /// Servers on one side of the partition that the user is defining.
     pub side: &'a [ServerId],
-    /// Servers at which a property failed, and what stands beside them.
+    /// Servers involved in a property violation, each with its label.
     pub wrong: &'a [(ServerId, String)],
-    /// Messages that led there: from, to, what it was, and whether a rule forbids it.
+    /// Messages that led to the violation: sender, receiver, label, and whether a rule forbids the
+    /// message.
     pub arrows: &'a [(ServerId, ServerId, String, bool)],
-    /// Whether the reader is drawn, too: as a client that can write.
+    /// Whether the user's own client is drawn as an interactive element.
     pub has_reader: bool,
-    /// What a laboratory takes to be so.
+    /// Hypothetical state that a lab shows in place of the actual one.
     pub what_if: Option<&'a Imagined>,
 }
 
-/// One part of the picture: a group of its own.
+/// One SVG group of a drawing.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Part {
-    /// Tells it from all others, for as long as it is there.
+    /// Unique key, stable for as long as the element exists.
     pub key: String,
-    /// Its classes.
+    /// Space-separated CSS classes.
     pub class: String,
-    /// What it is, for those who hear the page; nothing for what is only drawn.
+    /// Accessible name for screen readers. Empty for decorative parts.
     pub name: String,
-    /// What it selects.
+    /// The element that a click on this part selects.
     pub selection: Selection,
-    /// What it shows, for views that light up together.
+    /// Serialized `HoverTarget`, used to highlight related elements across views.
     pub of: String,
-    /// What is inside, as SVG.
+    /// SVG markup inside the group.
     pub inside: String,
-    /// What moves it.
+    /// The animation applied between events.
     pub moves: Moves,
 }
 
-/// What moves a part between two events.
+/// The animation of an [`SvgPart`] between events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Moves {
-    /// Nothing.
+    /// The part is static.
     Never,
-    /// It is on its way.
+    /// The part follows this in-flight message.
     Message(raftworks_sim::MessageId),
-    /// So are all of one direction, drawn as one.
+    /// The part follows the mean position of all messages between these endpoints.
     Crowd(Ends),
-    /// Its ring drains.
+    /// The part contains this server's election timeout ring, which drains over time.
     Patience(ServerId),
 }
 
@@ -121,14 +123,16 @@ impl Part {
     }
 }
 
-/// The picture of a cluster at a moment, from the back to the front.
+/// Draws the cluster without caching and returns the parts from back to front.
 pub fn picture(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Part> {
     let parts = Painter::default().paint(world, layout, look);
     parts.into_iter().map(Rc::unwrap_or_clone).collect()
 }
 
-/// The clients that take part: the reader only when asked for, or where the scenario asks for
-/// something in their name.
+/// Returns the IDs of the clients to draw.
+///
+/// The user's client (ID 0) is included only if `has_user` is set or the scenario issues requests
+/// through it.
 pub fn clients_of(world: &World, has_reader: bool) -> Range<u32> {
     let asks = |step: &Step| match &step.order {
         Order::Act(action) | Order::Invite(action) => matches!(
@@ -141,7 +145,7 @@ pub fn clients_of(world: &World, has_reader: bool) -> Range<u32> {
     u32::from(!takes_part)..world.clients().len() as u32
 }
 
-/// As an attribute.
+/// Formats `at` as the value of an SVG `transform` attribute.
 pub fn translate(at: Point) -> String {
     let number = crate::fixed::tenths;
     format!("translate({} {})", number(at.x), number(at.y))

@@ -1,5 +1,7 @@
-//! What moves between two events, and what is meant by a place: messages on their way,
-//! and the rings that drain.
+//! Per-frame animation and hit testing for the cluster view.
+//!
+//! Between two events, only the in-flight messages and the election timeout rings change. This
+//! module computes their state at a given time, without redrawing anything.
 
 use raftworks_sim::{Fate, Flight, Host, Time, World};
 
@@ -10,17 +12,17 @@ use super::svg::Point;
 use super::{Look, Moves, Part};
 use crate::Selection;
 
-/// When the picture is drawn, and whether its messages step instead of sliding.
+/// The time and motion style of an animation frame.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Drawn {
-    /// The time of the moment.
+    /// Simulated time, in microseconds.
     pub now_us: u64,
-    /// Whether messages step.
+    /// Whether messages jump between two fixed positions instead of moving smoothly.
     pub steps: bool,
 }
 
 impl Drawn {
-    /// At this time, sliding.
+    /// Creates a frame at `time` with smooth motion.
     pub fn at(time: Time) -> Drawn {
         Drawn {
             now_us: time.0,
@@ -29,16 +31,16 @@ impl Drawn {
     }
 }
 
-/// How a part that moves is drawn at some time.
+/// The state of an animated part in one frame.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Pose {
-    /// It is there, and so much of it can be seen, from 0 to 1.
+    /// Position, and opacity from 0 to 1.
     At(Point, f64),
-    /// So much of its ring is left, from 0 to 1.
+    /// Remaining fraction of the election timeout ring, from 0 to 1.
     Ring(f64),
 }
 
-/// Everything that moves, at this time, in the order of the picture's parts.
+/// Returns the pose of every animated part, in the order in which the parts are drawn.
 pub fn poses(world: &World, layout: &Layout, drawn: Drawn) -> Vec<(Moves, Pose)> {
     let mut poses = Vec::new();
     if is_crowded(world) {
@@ -60,7 +62,7 @@ pub fn poses(world: &World, layout: &Layout, drawn: Drawn) -> Vec<(Moves, Pose)>
     poses
 }
 
-/// Where one part is at this time, if it moves.
+/// Returns the position of a message or message group, or `None` for any other part.
 pub fn place_of(world: &World, layout: &Layout, part: &Part, drawn: Drawn) -> Option<Point> {
     match part.moves {
         Moves::Message(id) => Some(message_at(layout, world.flight(id)?, drawn)),
@@ -72,21 +74,21 @@ pub fn place_of(world: &World, layout: &Layout, part: &Part, drawn: Drawn) -> Op
     }
 }
 
-/// The middle of all messages of one direction.
+/// Returns the mean position of a group of messages.
 fn crowd_at(layout: &Layout, ends: Ends, flights: &[&Flight], drawn: Drawn) -> Point {
     let sum: f64 = flights.iter().map(|flight| travelled(flight, drawn)).sum();
     let [from, to] = way(layout, ends);
     from.towards(to, sum / flights.len().max(1) as f64)
 }
 
-/// Where a message is at this time.
+/// Returns the position of a message in this frame.
 pub fn message_at(layout: &Layout, flight: &Flight, drawn: Drawn) -> Point {
     let [from, to] = way(layout, (flight.id.from, flight.id.to));
     from.towards(to, travelled(flight, drawn))
 }
 
-/// How much of its way lies behind a message, from 0 to 1. With `steps` it does not slide: it is
-/// near the sender, then near the receiver.
+/// Returns the fraction of its path that a message has covered, from 0 to 1. With reduced motion,
+/// the message is first near the sender and then near the receiver.
 fn travelled(flight: &Flight, drawn: Drawn) -> f64 {
     let now = flight.held_at.map_or(drawn.now_us, |at| at.0);
     let whole = flight.arrives_at.0.saturating_sub(flight.sent_at.0).max(1) as f64;
@@ -98,8 +100,8 @@ fn travelled(flight: &Flight, drawn: Drawn) -> f64 {
     }
 }
 
-/// Where a message leaves and arrives: a little to the right of the straight line, so
-/// that requests and replies do not run into each other.
+/// Returns the start and end of a message's path. The path is offset to the right of the link, so
+/// that requests and replies do not collide.
 pub(super) fn way(layout: &Layout, (from, to): Ends) -> [Point; 2] {
     let ((from, gap), (to, other_gap)) = (layout.end(from), layout.end(to));
     let length = from.distance(to).max(1.0);
@@ -110,7 +112,8 @@ pub(super) fn way(layout: &Layout, (from, to): Ends) -> [Point; 2] {
     [near, far].map(|part| from.towards(to, part).plus(dx, dy))
 }
 
-/// How much of a message that will not arrive is still visible, from 0 to 1.
+/// Returns the opacity of a message. Messages that will be lost fade from 1 to 0.1; all others stay
+/// at 1.
 pub fn message_opacity(flight: &Flight, now_us: u64) -> f64 {
     if flight.fate == Fate::Arrives {
         return 1.0;
@@ -120,9 +123,10 @@ pub fn message_opacity(flight: &Flight, now_us: u64) -> f64 {
     (1.0 - ((gone / whole) - 0.4) / 0.6).clamp(0.1, 1.0)
 }
 
-/// The part of a server's patience that is left, from 0 to 1; none for a leader, and for
-/// one that does not run. All have one scale, so that rings can be compared: a full one is
-/// the longest election timeout.
+/// Returns the time left until a server's election timeout, as a fraction from 0 to 1.
+///
+/// The fraction is relative to the longest election timeout in the cluster, so that all rings have
+/// the same scale. It is 0 for a leader and for a server that is down.
 pub fn patience_left(world: &World, host: &Host, now_us: u64) -> f64 {
     let server = host.node();
     if !host.is_up() || server.is_leader() {
@@ -131,7 +135,7 @@ pub fn patience_left(world: &World, host: &Host, now_us: u64) -> f64 {
     let Some(deadline) = server.deadline() else {
         return 0.0;
     };
-    // Both by the server's own clock.
+    // The deadline is on the server's local clock, so convert the time to that clock too.
     let now = host.clock().shows(Time(now_us));
     let left = deadline.0.saturating_sub(now.0) as f64;
     let hosts = world.hosts().iter();
@@ -140,8 +144,8 @@ pub fn patience_left(world: &World, host: &Host, now_us: u64) -> f64 {
     (left / longest as f64).clamp(0.0, 1.0)
 }
 
-/// What is meant by a place: the server, client or message that is nearest, when it is
-/// not farther than `reach`, or else the nearest link.
+/// Returns the server, client or message nearest to `at` within `reach` pixels, or failing that,
+/// the nearest link within `reach`.
 pub fn nearest(
     world: &World,
     layout: &Layout,

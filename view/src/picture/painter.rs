@@ -1,5 +1,7 @@
-//! Puts the picture together, for one moment after the other. Between 25 servers there may be
-//! hundreds of links and messages, and an event changes a few: the others are not drawn again.
+//! Assembles the cluster view, caching parts from one event to the next.
+//!
+//! A cluster of 25 servers can have hundreds of links and messages, of which an event changes only
+//! a few. Unchanged parts are reused rather than drawn again.
 
 use std::rc::Rc;
 
@@ -12,7 +14,7 @@ use super::message::{MessageView, messages};
 use super::{Layout, Look, Part, client, server};
 use crate::i18n::{self, Language};
 
-/// Remembers what it drew last.
+/// Draws the cluster view and caches its links and messages between calls.
 #[derive(Default)]
 pub struct Painter {
     drawn_for: Option<(Layout, Language)>,
@@ -20,7 +22,7 @@ pub struct Painter {
     messages: Drawings,
 }
 
-/// All that a part is drawn from, but for the layout and the language.
+/// All inputs of a cached part, apart from the layout and the language.
 #[derive(PartialEq)]
 enum Subject {
     Link(LinkView),
@@ -28,13 +30,13 @@ enum Subject {
     Crowd(CrowdView),
 }
 
-/// Parts, each with what it was drawn from.
+/// The parts from the previous call, in order, each with its cache key.
 #[derive(Default)]
 struct Drawings(Vec<(Subject, Rc<Part>)>);
 
 impl Painter {
-    /// The picture of a cluster at a moment, from the back to the front. Parts that stay from
-    /// one moment to another keep their order.
+    /// Draws the cluster and returns the parts from back to front. Parts that persist between calls
+    /// keep their relative order.
     pub fn paint(&mut self, world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Rc<Part>> {
         let drawn_for = Some((layout.clone(), i18n::language()));
         if self.drawn_for != drawn_for {
@@ -72,7 +74,7 @@ fn on_their_way(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<Subject>
 }
 
 impl Drawings {
-    /// Adds the parts for these to a picture, and draws those that are new.
+    /// Appends a part for each key to `parts`, and draws only those that are not cached.
     fn redraw(&mut self, subjects: Vec<Subject>, layout: &Layout, parts: &mut Vec<Rc<Part>>) {
         let before = std::mem::take(&mut self.0);
         let mut rest = &before[..];

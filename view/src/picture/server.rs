@@ -1,5 +1,8 @@
-//! A server in the picture: its role as a shape, its term as a colour and a number, the
-//! ring that drains while it hears no leader, and beside it what the moment is about.
+//! Draws a server in the cluster view.
+//!
+//! The shape shows the role, the colour and number show the term, and a draining ring shows the
+//! election timeout. A label beside the server shows its log, votes or stored value, depending on
+//! the caption's topic.
 
 use raftworks_sim::{Host, Index, Payload, Role, ServerId, World};
 
@@ -13,16 +16,16 @@ use crate::t;
 use crate::term_class;
 use crate::words;
 
-/// How a vote of a candidate stands.
+/// The status of one voter's vote for a candidate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Vote {
-    /// It has it.
+    /// The candidate has received the vote.
     Held,
-    /// It is given and on its way.
+    /// The voter has granted the vote, but the candidate has not received it.
     Travelling,
-    /// It was refused.
+    /// The candidate has received a refusal.
     Refused,
-    /// Nothing is known of it.
+    /// The voter has not granted the vote, and no refusal has arrived.
     Open,
 }
 
@@ -37,7 +40,7 @@ impl Vote {
     }
 }
 
-/// All servers.
+/// Draws all servers.
 pub(super) fn servers(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<super::Part> {
     let lasts = world.hosts().iter();
     let last = lasts.map(|host| host.node().log().last().index.0).max();
@@ -64,17 +67,18 @@ pub(super) fn servers(world: &World, layout: &Layout, look: &Look<'_>) -> Vec<su
     world.hosts().iter().map(one).collect()
 }
 
-/// What is drawn of a server, and how it is said.
+/// The context needed to draw one server.
 struct Shown<'a> {
     world: &'a World,
     host: &'a Host,
     layout: &'a Layout,
     look: &'a Look<'a>,
-    /// The index of the last entry that any server has: all logs end in the same column.
+    /// Highest last index among all logs, so that every log tail shows the same range of indexes.
     last: u64,
 }
 
-/// The votes that a candidate counts, in the order of the voters.
+/// Returns the status of each voter's vote for `host`, in the order of the configuration. The
+/// result is empty unless `host` is a running candidate or pre-candidate.
 pub fn votes(world: &World, host: &Host) -> Vec<Vote> {
     let core = host.node();
     if !matches!(core.role(), Role::Candidate | Role::PreCandidate) || !host.is_up() {
@@ -90,7 +94,8 @@ pub fn votes(world: &World, host: &Host) -> Vec<Vote> {
     voters.map(vote).collect()
 }
 
-/// Whether a vote is cast and has not arrived: on a disk, or on the way.
+/// Returns whether `voter` has voted for `candidate` in the candidate's term. If the candidate has
+/// not counted the vote, it is still being persisted, in flight or lost.
 fn vote_travels(world: &World, voter: ServerId, candidate: &Host) -> bool {
     world.host(voter).is_some_and(|host| {
         let server = host.node();
@@ -100,7 +105,7 @@ fn vote_travels(world: &World, voter: ServerId, candidate: &Host) -> bool {
 }
 
 impl Shown<'_> {
-    /// Its classes: what it is, and how it is marked.
+    /// Returns the CSS classes for the server's term, status and highlighting.
     fn class(&self) -> String {
         let (host, id) = (self.host, self.host.id());
         let mut class = ["server ", &term_class(host.node().term())].concat();
@@ -129,7 +134,7 @@ impl Shown<'_> {
         mine.next().map(|(_, labels)| labels.as_str())
     }
 
-    /// Whether it runs; in a laboratory, whether it would.
+    /// Returns whether the server is up, taking the what-if overlay into account.
     fn is_up(&self) -> bool {
         let imagined = self.look.what_if;
         imagined.map_or(self.host.is_up(), |it| !it.off.contains(&self.host.id()))
@@ -144,7 +149,7 @@ impl Shown<'_> {
         self.is_up() && matches!(role, Role::Candidate | Role::PreCandidate)
     }
 
-    /// What it is, in a word or two.
+    /// Returns a short label for the server's role or status.
     fn role(&self) -> String {
         let (host, core) = (self.host, self.host.node());
         if let Some(labels) = self.is_wrong() {
@@ -182,7 +187,7 @@ impl Shown<'_> {
         }
     }
 
-    /// All of it.
+    /// Renders the server and its label as SVG.
     fn draw(&self) -> String {
         let mut drawing = Drawing::default();
         let (at, side) = self.layout.server(self.host.id());
@@ -250,7 +255,7 @@ impl Shown<'_> {
         }
     }
 
-    /// What stands beside it: what it is, and what the moment is about.
+    /// Draws the label: a line of text, and a row of votes or log cells.
     fn beside(&self, drawing: &mut Drawing, at: Point, side: Side) {
         let (layout, k) = (self.layout, self.layout.scale);
         let (high, tail) = (layout.cell_height(), layout.tail());
@@ -274,7 +279,7 @@ impl Shown<'_> {
             "role"
         };
         let x = at.x + layout.lean(at);
-        // The first line, the left edge of the second, and its top.
+        // Position and anchor of the text, and left and top edges of the row.
         let (line, anchor, from, top) = match side {
             Side::Right | Side::Left => {
                 let out = if side == Side::Right { 1.0 } else { -1.0 };
@@ -307,7 +312,7 @@ impl Shown<'_> {
             }
         };
         let role = self.role();
-        // Where there is little room, a follower needs no word.
+        // Labels above and below are short of space, so they omit ordinary roles such as follower.
         let is_plain = class == "role" && is_up && matches!(side, Side::Above | Side::Below);
         let is_plain = is_plain || role.is_empty();
         if about == Some(Topic::Values) && is_up && !in_lab {
@@ -353,7 +358,7 @@ impl Shown<'_> {
         }
     }
 
-    /// The end of its log, in the same columns as all others.
+    /// Draws the tail of the log, covering the same indexes for every server.
     fn draw_log(&self, drawing: &mut Drawing, from: Point) {
         let (cell, high, columns) = (
             self.layout.cell,
@@ -363,7 +368,7 @@ impl Shown<'_> {
         let first = (self.last + 1).saturating_sub(columns).max(1);
         let log = self.host.node().log();
         let size = (12.0 * self.layout.scale).max(11.0);
-        // Where the sentence speaks of entries by their numbers.
+        // Show the indexes if the caption is about logs, since it may refer to them.
         let is_counted = self.look.about == Some(Topic::Logs) && !self.layout.narrow;
         drawing.group("tail", |drawing| {
             for column in 0..columns {
@@ -371,7 +376,7 @@ impl Shown<'_> {
                 let at = from.plus(column as f64 * (cell + 2.0), 0.0);
                 let has_more = column == 0 && first > 1 && log.last().index >= Index(1);
                 if has_more {
-                    // Earlier entries are there, and there is no room for them.
+                    // An ellipsis stands for earlier entries that do not fit.
                     let middle = at.plus(cell / 2.0, high / 2.0 + 0.2 * size);
                     drawing.text("cell-n more", middle, size, Anchor::Middle, "\u{2026}");
                     continue;
@@ -406,7 +411,8 @@ impl Shown<'_> {
         });
     }
 
-    /// What a client would read here: the value that was written last anywhere.
+    /// Formats this server's value for the key that clients used most recently, or for its first
+    /// key if there was no request.
     fn value(&self) -> String {
         let clients = self.world.clients().iter();
         let latest = clients.filter_map(|client| {

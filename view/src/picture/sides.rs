@@ -1,9 +1,9 @@
-//! Who can talk with whom.
+//! Connected components of the network, used to draw partitions.
 
 use raftworks_sim::{ServerId, World};
 
-/// For each server, the lowest id that it can talk with both ways, directly or
-/// through others.
+/// Returns, for each server, the lowest ID in its connected component. Only links that work in both
+/// directions count.
 pub(super) fn sides(world: &World) -> Vec<u64> {
     let count = world.hosts().len();
     let mut side: Vec<u64> = (1..=count as u64).collect();

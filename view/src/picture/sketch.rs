@@ -1,45 +1,45 @@
-//! A small picture of what a chapter is about, for the contents.
+//! Chapter thumbnails for the table of contents.
 
 use std::f64::consts::PI;
 
 use super::layout::Layout;
 use super::svg::{Anchor, Drawing, Point, path_through};
 
-/// How large it is.
+/// Width and height of a thumbnail, in CSS pixels.
 pub const SIZE: (f64, f64) = (152.0, 104.0);
 
-/// What it shows.
+/// The contents of a thumbnail.
 enum Sketch {
-    /// Five servers: the term of each, and who leads.
+    /// Five servers with their terms, leaders and links. Indexes are zero-based.
     Servers {
         terms: [u8; 5],
         leaders: &'static [usize],
         links: &'static [(usize, usize)],
         also: Also,
     },
-    /// Logs: the term of each entry, and which of them the chapter is about.
+    /// Three logs with one digit per entry for its term, and optionally a row to highlight.
     Logs {
         rows: [&'static str; 3],
         about: Option<usize>,
     },
 }
 
-/// What there is besides the servers.
+/// An addition to a thumbnail of servers.
 enum Also {
     Nothing,
-    /// These are a majority.
+    /// An outline around these three servers.
     Majority([usize; 3]),
-    /// The last two are on their own.
+    /// A partition line that separates the first two servers from the rest.
     Cut,
-    /// Servers 3 and 4 are new.
+    /// Servers 3 and 4 are drawn as new members.
     Newcomers,
-    /// Somebody asks.
+    /// A client that issues a read.
     Reader,
 }
 
 const LEADER: &[(usize, usize)] = &[(1, 0), (1, 4), (1, 3)];
 
-/// In the order of the chapters.
+/// One thumbnail per chapter, in order.
 const SKETCHES: [Sketch; 10] = [
     servers([2; 5], &[1], LEADER, Also::Nothing),
     servers([2, 1, 2, 2, 1], &[3], &[(3, 0), (3, 2)], Also::Nothing),
@@ -76,7 +76,8 @@ const fn logs(rows: [&'static str; 3], about: Option<usize>) -> Sketch {
     Sketch::Logs { rows, about }
 }
 
-/// The picture of this chapter, from 1, as the inside of an SVG element.
+/// Returns the SVG contents of a chapter's thumbnail, or `None` if there is no such chapter.
+/// Chapters are numbered from 1.
 pub fn sketch(chapter: usize) -> Option<String> {
     let sketch = SKETCHES.get(chapter.checked_sub(1)?)?;
     let mut drawing = Drawing::default();
@@ -112,7 +113,7 @@ pub fn sketch(chapter: usize) -> Option<String> {
     Some(drawing.into_text())
 }
 
-/// Where a server stands, from 0 on top.
+/// Returns the centre of a server. Index 0 is at the top.
 fn place(server: usize) -> Point {
     let angle = server as f64 * PI / 2.5;
     Point { x: 76.0, y: 56.0 }.plus(37.0 * angle.sin(), -37.0 * angle.cos())

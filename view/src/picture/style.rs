@@ -1,6 +1,6 @@
-//! The page's own sheet for pictures, as files bring it along.
+//! Extracts the parts of the playground's style sheet that exported SVG files embed.
 
-/// What the rules for charts begin with.
+/// The CSS comment that starts the section for charts.
 const CHARTS: &str = "/* Charts.";
 
 fn sheet() -> (&'static str, &'static str) {
@@ -8,7 +8,7 @@ fn sheet() -> (&'static str, &'static str) {
     whole.split_once(CHARTS).unwrap_or((whole, ""))
 }
 
-/// Without what is only for those who read it.
+/// Strips comments, indentation and blank lines from CSS.
 fn plain(mut rest: &str) -> String {
     let mut style = String::new();
     while let Some((before, after)) = rest.split_once("/*") {
@@ -20,12 +20,12 @@ fn plain(mut rest: &str) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// What pictures of clusters need.
+/// Returns the CSS for the cluster view.
 pub(crate) fn of_clusters() -> String {
     plain(sheet().0)
 }
 
-/// What charts need: the colours, and rules of their own.
+/// Returns the CSS for charts: the colour definitions and the chart rules.
 pub fn of_charts() -> String {
     let (before, charts) = sheet();
     let colours = before.split("@layer picture {").next().unwrap_or_default();

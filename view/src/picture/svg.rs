@@ -1,21 +1,24 @@
-//! Writes SVG as text: the page puts it into its drawing, and a file holds the same.
+//! A minimal SVG writer, and a diff of its output.
+//!
+//! The playground and exported files use the same markup. [`edits`] compares two drawings with the
+//! same structure, so that the front end can update DOM nodes in place.
 
 use std::fmt::{Display, Write as _};
 
 use crate::escape;
 use crate::fixed::{Fixed, tenths};
 
-/// A place, in CSS pixels.
+/// A point, in CSS pixels.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
-    /// To the right.
+    /// Distance from the left edge.
     pub x: f64,
-    /// Down.
+    /// Distance from the top edge.
     pub y: f64,
 }
 
 impl Point {
-    /// The place that is this far from here to there.
+    /// Interpolates linearly from `self` (at `fraction` 0) to `target` (at 1).
     #[must_use]
     pub fn towards(self, there: Point, part: f64) -> Point {
         Point {
@@ -24,13 +27,13 @@ impl Point {
         }
     }
 
-    /// How far apart they are.
+    /// Returns the Euclidean distance to `other`.
     pub fn distance(self, other: Point) -> f64 {
         let (dx, dy) = (self.x - other.x, self.y - other.y);
         (dx * dx + dy * dy).sqrt()
     }
 
-    /// This place, moved.
+    /// Returns this point translated by (`dx`, `dy`).
     #[must_use]
     pub fn plus(self, dx: f64, dy: f64) -> Point {
         Point {
@@ -40,14 +43,14 @@ impl Point {
     }
 }
 
-/// Where a text stands, from its own place.
+/// Horizontal alignment of text relative to its position, as in SVG's `text-anchor`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Anchor {
-    /// It begins there.
+    /// The text starts at the position.
     Start,
-    /// It is around it.
+    /// The text is centred on the position.
     Middle,
-    /// It ends there.
+    /// The text ends at the position.
     End,
 }
 
@@ -61,12 +64,15 @@ impl Anchor {
     }
 }
 
-/// What is drawn, as text. How things look is the style sheet's: here they have classes.
+/// A builder for SVG markup.
+///
+/// Elements carry CSS classes, and the style sheet determines their appearance. Text content is
+/// escaped, but classes and path data are not.
 #[derive(Default)]
 pub struct Drawing(String);
 
 impl Drawing {
-    /// The text of it.
+    /// Returns the markup.
     pub fn into_text(self) -> String {
         self.0
     }
@@ -79,7 +85,7 @@ impl Drawing {
         let _ = write!(self.0, " {name}=\"{}\"", tenths(value));
     }
 
-    /// A circle; `line` is how thick its edge is, where the style sheet does not say it.
+    /// Adds a circle. `stroke_width` is for outlines whose width the style sheet does not set.
     pub fn circle(&mut self, class: &str, at: Point, radius: f64, line: Option<f64>) {
         self.begin("circle", class);
         for (name, value) in [("cx", at.x), ("cy", at.y), ("r", radius)] {
@@ -88,7 +94,7 @@ impl Drawing {
         self.end_shape(line);
     }
 
-    /// A line.
+    /// Adds a line segment.
     pub fn line(&mut self, class: &str, from: Point, to: Point) {
         self.begin("line", class);
         let ends = [("x1", from.x), ("y1", from.y), ("x2", to.x), ("y2", to.y)];
@@ -111,27 +117,27 @@ impl Drawing {
         }
     }
 
-    /// A rectangle with round corners.
+    /// Adds a rounded rectangle with its top left corner at `at`.
     pub fn rectangle(&mut self, class: &str, at: Point, size: (f64, f64), round: f64) {
         self.begin_rectangle(class, at, size);
         self.number("rx", round);
         self.end_shape(None);
     }
 
-    /// A rectangle through which this part of what is behind it cannot be seen.
+    /// Adds a rectangle with a fill opacity from 0 to 1.
     pub fn shade(&mut self, class: &str, at: Point, size: (f64, f64), part: f64) {
         self.begin_rectangle(class, at, size);
         let _ = write!(self.0, " fill-opacity=\"{}\"/>", Fixed(part, 2));
     }
 
-    /// Any path.
+    /// Adds a path from SVG path data.
     pub fn path(&mut self, class: &str, path: &str, line: Option<f64>) {
         self.begin("path", class);
         let _ = write!(self.0, " d=\"{path}\"");
         self.end_shape(line);
     }
 
-    /// A path that was drawn in another size.
+    /// Adds a path with a `transform` attribute.
     pub fn stretched(&mut self, class: &str, path: &str, transform: &str) {
         self.begin("path", class);
         let _ = write!(self.0, " d=\"{path}\" transform=\"{transform}\"/>");
@@ -144,7 +150,7 @@ impl Drawing {
         self.0.push_str("/>");
     }
 
-    /// A word or a few.
+    /// Adds a line of text with font size `size`, escaping its content.
     pub fn text(&mut self, class: &str, at: Point, size: f64, anchor: Anchor, words: impl Display) {
         self.begin("text", class);
         for (name, value) in [("x", at.x), ("y", at.y), ("font-size", size)] {
@@ -155,7 +161,7 @@ impl Drawing {
         self.0.push_str("</text>");
     }
 
-    /// What stands in an element of its own.
+    /// Adds a group that contains the elements drawn by `children`.
     pub fn group(&mut self, class: &str, inside: impl FnOnce(&mut Drawing)) {
         self.begin("g", class);
         self.0.push('>');
@@ -164,24 +170,26 @@ impl Drawing {
     }
 }
 
-/// One difference between two drawings of the same shapes.
+/// A change to one element of a drawing.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Edit<'a> {
-    /// An attribute has this value now.
+    /// Sets the attribute with this name to this value.
     Attribute(&'a str, &'a str),
-    /// A text has these words now, still escaped.
+    /// Replaces the text content. The new text is still XML-escaped.
     Words(&'a str),
 }
 
-/// What turns one [`Drawing`] into another, each with the place of its element among all of
-/// them. `None` when they are not made of the same elements with the same attributes.
+/// Returns the edits that turn one [`Drawing`]'s markup into another's, each with the index of its
+/// element in document order.
+///
+/// Returns `None` unless both have the same elements with the same attribute names.
 pub fn edits<'a>(before: &str, after: &'a str) -> Option<Vec<(u32, Edit<'a>)>> {
     let (mut before, mut edits, mut place) = (before.split('<').skip(1), Vec::new(), 0);
     for new in after.split('<').skip(1) {
         let old = before.next()?;
         if old != new {
             let ((old, old_words), (new, words)) = (old.split_once('>')?, new.split_once('>')?);
-            // Between the quotation marks stand names and values in turn.
+            // Splitting at quotation marks yields attribute names and values alternately.
             let (mut old, mut new) = (old.split('"'), new.split('"'));
             while let Some(name) = new.next() {
                 (old.next()? == name).then_some(())?;
@@ -199,7 +207,8 @@ pub fn edits<'a>(before: &str, after: &'a str) -> Option<Vec<(u32, Edit<'a>)>> {
     before.next().is_none().then_some(edits)
 }
 
-/// A text in two halves, broken between words, for where it is too long for one line.
+/// Splits `text` into two lines at the space nearest to its middle, or returns `None` if it has no
+/// space.
 pub fn halves(text: &str) -> Option<(&str, &str)> {
     let middle = text.chars().count() / 2;
     let middle = text.char_indices().nth(middle).map_or(0, |(at, _)| at);
@@ -208,7 +217,7 @@ pub fn halves(text: &str) -> Option<(&str, &str)> {
     broken.map(|at| (&text[..at], &text[at + 1..]))
 }
 
-/// A path through these places; with `closed`, back to the first.
+/// Returns SVG path data for a polyline through `points`, or for a polygon if `closed` is set.
 pub fn path_through(places: impl IntoIterator<Item = Point>, closed: bool) -> String {
     let mut path = String::new();
     for (place, at) in places.into_iter().enumerate() {

@@ -1,4 +1,4 @@
-//! The picture says what the moment is about, and the same as a file.
+//! Tests of the cluster view and of its export as still and animated SVG.
 
 use super::*;
 use crate::run_of;
@@ -24,7 +24,8 @@ fn shown(text: &str, until_us: u64, look: &Look<'_>) -> Vec<Part> {
     picture(world, &layout, look)
 }
 
-/// Through an election, a partition, single messages and crowds, forwards and back.
+/// Covers an election, a partition, individual and grouped messages, and seeking in both
+/// directions.
 #[test]
 fn what_is_not_drawn_again_is_as_it_would_be_drawn() {
     let text = "servers 9\nlatency 100ms\nheartbeat 5ms\nelection-timeout 1s..2s\n\
@@ -132,7 +133,7 @@ fn what_the_moment_is_about_stands_beside_the_servers() {
             .filter(|part| part.class.starts_with("server "));
         servers.map(|part| part.inside.clone()).collect::<String>()
     };
-    // Entries have their numbers where the sentence speaks of them.
+    // Log indexes appear only if the caption is about logs.
     let (logs, terms) = (with(Topic::Logs), with(Topic::Terms));
     assert!(logs.contains("cell") && logs.contains("note"));
     assert!(terms.contains("cell") && !terms.contains("note"));
@@ -212,7 +213,7 @@ fn messages_travel_from_end_to_end_and_doomed_ones_fade() {
     };
     let to = layout.end(flight.id.to).0;
     assert!(at(flight.arrives_at.0).distance(to) < at(flight.sent_at.0).distance(to));
-    // What is missed by little is meant.
+    // A click that narrowly misses a message still selects it.
     let drawn = Drawn {
         now_us: flight.sent_at.0,
         steps: false,
@@ -239,7 +240,7 @@ fn patience_drains_and_a_leader_needs_none() {
     assert!(left < 1e-9);
 }
 
-/// A stretch of a run in a small picture.
+/// Records the cluster view over a time range, in a small viewport.
 fn filmed(text: &str, from_us: u64, until_us: u64) -> film::Film {
     filmed_as(film::Subject::Cluster, text, (from_us, until_us))
 }
@@ -256,7 +257,7 @@ fn filmed_as(subject: film::Subject, text: &str, (from_us, until_us): (u64, u64)
     film::film(run_of(text, from_us), &cut)
 }
 
-/// Every element that is begun ends, and every rule that is used is there.
+/// Asserts that all tags are balanced and that every referenced animation is defined.
 fn assert_whole(svg: &str) {
     assert!(svg.starts_with("<svg ") && svg.ends_with("</svg>\n"));
     assert_eq!(svg.matches("<g ").count(), svg.matches("</g>").count());
@@ -297,7 +298,7 @@ fn a_film_tells_the_story_and_leaves_time_to_read_it() {
     let svg = film.to_svg(None);
     assert_whole(&svg);
     assert!(svg.contains(">So it begins.</text>"));
-    // The votes travel, and are seen only then.
+    // Vote messages move, and are visible only while in flight.
     assert!(svg.contains("transform:translate(") && svg.contains("visibility=\"hidden\""));
     assert!(film.motion.contains("prefers-reduced-motion"));
 }
@@ -326,7 +327,7 @@ fn logs_grow_in_their_places() {
     let film = filmed_as(film::Subject::Logs, text, (400_000, 900_000));
     let svg = film.to_svg(None);
     assert_whole(&svg);
-    // Nothing but cells comes and goes, and nothing moves.
+    // Cells appear and disappear, but nothing moves.
     assert!(svg.contains("visibility=\"hidden\"") && !svg.contains("transform:translate("));
     assert!(svg.contains(">S3</text>") && svg.contains(">leader</text>"));
 }

@@ -1,51 +1,55 @@
-//! Reads a line of conditions, and helps to write one.
+//! Parser and autocompletion for event filter queries.
 
 use super::{Condition, KEYS, Key, Query, Value, classes, decisions, reasons};
 use crate::i18n::fold_case;
 
-/// The most conditions of a line.
+/// Maximum number of conditions in a query.
 const MOST_CONDITIONS: usize = 24;
-/// The most letters of a line.
+/// Maximum length of a query, in characters.
 const MOST_LETTERS: usize = 400;
-/// The most offers.
+/// Maximum number of completions.
 const MOST_OFFERS: usize = 24;
 
-/// What is wrong with a line.
+/// The kind of syntax error in a query.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Problem {
-    /// There is no such key.
+    /// The key is unknown.
     NoSuchKey,
-    /// This key has no such value.
+    /// The value is not valid for the named key.
     NoSuchValue(&'static str),
-    /// A number, or numbers from and to, should stand there.
+    /// A number or a range was expected.
     NoNumber,
-    /// Something should stand there.
+    /// A value is missing.
     Nothing,
-    /// A quotation has no end.
+    /// A quote is not closed.
     Unclosed,
-    /// There is too much.
+    /// The query has too many conditions or characters.
     TooLong,
 }
 
-/// What is wrong with a line, and where.
+/// A syntax error in a query.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct QueryError {
-    /// The first letter that is wrong, from 0.
+    /// Offset of the error in characters, starting at 0.
     pub from: usize,
-    /// The wrong part itself.
+    /// The offending text.
     pub part: String,
-    /// What is wrong with it.
+    /// The kind of error.
     pub problem: Problem,
 }
 
-/// A word of the line, and where it begins, in letters.
+/// A whitespace-separated token and its offset in characters.
 struct Token {
     from: usize,
     text: String,
     quoted: bool,
 }
 
-/// Reads a line.
+/// Parses a query.
+///
+/// # Errors
+///
+/// Returns the first syntax error and its position.
 pub fn read(line: &str) -> Result<Query, QueryError> {
     let tokens = split(line)?;
     if tokens.len() > MOST_CONDITIONS || line.chars().count() > MOST_LETTERS {
@@ -145,7 +149,7 @@ fn value(word: &'static str, key: Key, text: &str) -> Result<Value, Problem> {
     found.ok_or(Problem::NoSuchValue(word))
 }
 
-/// `3`, `>3`, `<3`, `3..5`, `3..` or `..5`.
+/// Parses `3`, `>3`, `<3`, `3..5`, `3..` or `..5` as an inclusive range.
 fn range(text: &str) -> Option<Value> {
     let number = |text: &str| text.parse::<u64>().ok();
     let (from, to) = if let Some(text) = text.strip_prefix('>') {
@@ -161,7 +165,7 @@ fn range(text: &str) -> Option<Value> {
     (from <= to).then_some(Value::Range(from, to))
 }
 
-/// The values that a key can have, where they are words.
+/// Returns the valid values of `key`, or nothing if it takes numbers.
 fn values_of(key: Key) -> Vec<&'static str> {
     match key {
         Key::Kind => classes().chain(decisions()).collect(),
@@ -171,8 +175,7 @@ fn values_of(key: Key) -> Vec<&'static str> {
     }
 }
 
-/// How the last word of a line can go on: the line up to that word, and what can
-/// stand there.
+/// Returns the text before the last word of `line`, and the completions that can replace that word.
 pub fn complete(line: &str) -> (&str, Vec<String>) {
     let start = line.rfind(char::is_whitespace).map_or(0, |place| place + 1);
     let (before, word) = line.split_at(start);
@@ -182,7 +185,7 @@ pub fn complete(line: &str) -> (&str, Vec<String>) {
         None => {
             let keys = KEYS.iter().filter(|(name, _)| name.starts_with(bare));
             let keys = keys.map(|(name, _)| format!("{minus}{name}:"));
-            // Whoever types a kind need not know that it is one.
+            // Also suggest matching kinds, so that the user need not type `kind:` first.
             let kinds = values_of(Key::Kind).into_iter();
             let kinds = kinds.filter(|kind| !bare.is_empty() && kind.contains(bare));
             keys.chain(kinds.map(|kind| format!("{minus}kind:{kind}")))
@@ -204,14 +207,14 @@ pub fn complete(line: &str) -> (&str, Vec<String>) {
     (before, offers.into_iter().take(MOST_OFFERS).collect())
 }
 
-/// The value that a line has for a key.
+/// Returns the value of the first `key:` condition in `line`, or an empty string if there is none.
 pub fn value_of<'a>(line: &'a str, key: &str) -> &'a str {
     let mut words = line.split_whitespace();
     let found = words.find_map(|word| word.strip_prefix(key)?.strip_prefix(':'));
     found.unwrap_or("")
 }
 
-/// The line with this value for a key, or without the key.
+/// Returns `line` with `key` set to `value`. An empty `value` removes the key.
 pub fn with_value(line: &str, key: &str, value: &str) -> String {
     let of_key = |word: &&str| {
         let rest = word.strip_prefix(key);

@@ -1,4 +1,4 @@
-//! Searches find what they say, and say what they do not understand.
+//! Tests for parsing, completing and evaluating event filter queries.
 
 use raftworks_sim::{MESSAGE_KINDS, MessageKind, Run};
 
@@ -7,7 +7,7 @@ use super::*;
 use crate::search::Scan;
 use crate::words;
 
-/// The numbers of all events that a line means.
+/// Returns the numbers of all events that match `line`.
 fn found(run: &Run, line: &str) -> Vec<u32> {
     let query = read(line).unwrap_or_else(|error| panic!("{line}: {error:?}"));
     let mut scan = Scan::new(query);
@@ -70,7 +70,7 @@ fn the_bits_of_messages_are_those_of_their_kinds() {
 
 type Judge = fn(&Event, &Brief) -> bool;
 
-/// What each line means, in terms of the events.
+/// Queries, each with an equivalent predicate on events.
 const TABLE: [(&str, Judge); 14] = [
     ("kind:vote-refused refusal:log-behind", |event, _| {
         event
@@ -153,7 +153,7 @@ const TABLE: [(&str, Judge); 14] = [
     ("", |_, _| true),
 ];
 
-/// Each line against what the events themselves say, one by one.
+/// Compares each query with its predicate over every event of a run.
 #[test]
 fn a_line_finds_the_events_that_it_means_and_no_others() {
     let run = run_of(STORY, 3_000_000);
@@ -177,7 +177,7 @@ fn a_line_finds_the_events_that_it_means_and_no_others() {
     }
 }
 
-/// What the outline excludes before an event is repeated is never what was meant.
+/// The prefilter on summaries must have no false negatives.
 #[test]
 fn the_outline_excludes_nothing_that_is_meant() {
     let run = run_of(STORY, 3_000_000);
@@ -249,7 +249,7 @@ fn what_cannot_be_read_is_told_with_its_place() {
     );
 }
 
-/// Whatever is offered can be read, once it has a value.
+/// A completion that ends in a key is given a value first.
 #[test]
 fn what_is_offered_can_be_read() {
     for start in [

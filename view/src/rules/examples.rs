@@ -1,4 +1,5 @@
-//! For each rule a short run in which its absence does harm: the files of `scenarios/rules/`.
+//! Example scenarios from `scenarios/rules/`, one per rule, each showing what goes wrong when that
+//! rule is disabled.
 
 use raftworks_scenarios::RULES;
 use raftworks_sim::Rule;

@@ -1,26 +1,26 @@
-//! The cluster as a sentence sees it: from the place of the server that counts most at
-//! this moment, and who is missing there.
+//! Analyzes the cluster from the perspective of one reference server, usually the leader, to
+//! determine which voters are unavailable and why.
 
 use raftworks_sim::check::availability::{Obstacle, Outlook, Service, Standing};
 use raftworks_sim::{Configuration, Host, Members, Quorums, Role, ServerId, World};
 
 use crate::words::situations::Trouble;
 
-/// A cluster at a moment.
+/// The cluster's state as seen from a reference server.
 pub(super) struct Cluster<'a> {
     pub(super) world: &'a World,
     pub(super) outlook: Outlook<'a>,
     pub(super) standing: Standing,
-    /// The leader that counts; otherwise who could become it, or who is the nearest to that.
+    /// The effective leader or, failing that, the server best placed to become leader.
     pub(super) center: &'a Host,
-    /// All who vote, of the old and the new members while both decide.
+    /// All voters, including those of both configurations during joint consensus.
     pub(super) voters: Vec<ServerId>,
-    /// The voters on whom the center cannot count, and why.
+    /// The voters that the reference server cannot count on, each with the reason.
     pub(super) out: Vec<(ServerId, Trouble)>,
 }
 
 impl<'a> Cluster<'a> {
-    /// Nothing when there is no server, which no scenario can ask for.
+    /// Returns `None` only if there are no servers, which no valid scenario allows.
     pub(super) fn of(world: &'a World) -> Option<Cluster<'a>> {
         let outlook = Outlook::new(world);
         let standing = outlook.standing();
@@ -53,7 +53,7 @@ impl<'a> Cluster<'a> {
         self.members().map_or_else(majority, Members::quorums)
     }
 
-    /// Whether quorums are majorities, as in the paper.
+    /// Returns whether both quorums are simple majorities, as in the paper.
     pub(super) fn has_majorities(&self) -> bool {
         self.quorums() == Quorums::majority(self.voters.len())
     }
@@ -62,18 +62,18 @@ impl<'a> Cluster<'a> {
         self.center.leads()
     }
 
-    /// How many voters the center can count on.
+    /// Returns the number of voters that the reference server can count on.
     pub(super) fn left(&self) -> usize {
         self.voters.len() - self.out.len()
     }
 
-    /// The servers that run, as far as anybody can tell.
+    /// Returns the servers that are up and not paused.
     pub(super) fn running(&self) -> impl Iterator<Item = &'a Host> + use<'a> {
         let hosts = self.world.hosts().iter();
         hosts.filter(|host| host.is_up() && !host.is_paused())
     }
 
-    /// Why the center cannot count on a server.
+    /// Returns the reason why the reference server cannot count on server `id`, if any.
     pub(super) fn trouble(&self, id: ServerId) -> Option<Trouble> {
         let to_do = if self.leads() {
             Service::Store
@@ -97,7 +97,7 @@ impl<'a> Cluster<'a> {
         })
     }
 
-    /// Whom all that run still follow, although it is missing.
+    /// Returns the leader that all reachable voters still follow, if it has become unavailable.
     pub(super) fn unnoticed(&self) -> Option<(ServerId, Trouble)> {
         let followed = self.center.node().leader()?;
         let missing = self.out.iter().find(|(id, _)| *id == followed)?;
@@ -107,20 +107,20 @@ impl<'a> Cluster<'a> {
         follow.then_some(*missing)
     }
 
-    /// Whether another voter that runs starts elections.
+    /// Returns whether another running voter is allowed to campaign.
     pub(super) fn has_successor(&self) -> bool {
         let others = self.running().filter(|host| host.id() != self.center.id());
         let mut others = others.filter(|host| self.voters.contains(&host.id()));
         others.any(|host| host.node().may_campaign())
     }
 
-    /// The servers that nothing but their logs keeps from winning.
+    /// Returns the voters that cannot win an election only because their logs are behind.
     pub(super) fn behind(&self) -> Vec<ServerId> {
         let lacks = |id: &ServerId| self.outlook.lacks_entries(*id);
         self.voters.iter().copied().filter(lacks).collect()
     }
 
-    /// The candidates of the latest term.
+    /// Returns the candidates in the highest term.
     pub(super) fn rivals(&self) -> Vec<ServerId> {
         let latest = self.running().map(|host| host.node().term()).max();
         let asks = |host: &&Host| host.node().role() == Role::Candidate;
@@ -129,14 +129,15 @@ impl<'a> Cluster<'a> {
         rivals.map(Host::id).collect()
     }
 
-    /// Others that take themselves for leaders, and can commit nothing.
+    /// Returns the other running servers that still consider themselves leaders.
     pub(super) fn leads_in_vain(&self) -> Vec<ServerId> {
         let others = self.running().filter(|host| host.leads());
         let others = others.filter(|host| host.id() != self.center.id());
         others.map(Host::id).collect()
     }
 
-    /// Servers that hear no leader and are heard: they start elections.
+    /// Returns the servers that do not hear from the leader but can reach a voter, and so keep
+    /// starting elections.
     pub(super) fn restless(&self) -> Vec<ServerId> {
         let leader = self.center.id();
         let restless = self.running().filter(|host| {
@@ -152,7 +153,7 @@ impl<'a> Cluster<'a> {
     }
 }
 
-/// Whose point of view says the most.
+/// Chooses the server whose perspective best explains the cluster's status.
 fn center<'a>(world: &'a World, outlook: Outlook<'a>, standing: Standing) -> Option<&'a Host> {
     let best = || world.host(outlook.best_placed()?);
     match standing {
@@ -170,7 +171,8 @@ fn center<'a>(world: &'a World, outlook: Outlook<'a>, standing: Standing) -> Opt
                 let mut hosts = world.hosts().iter();
                 hosts.find(|host| outlook.could_win(host.id()) && !host.leads())
             };
-            // Where all hear a leader, nobody starts an election, whatever it is good for.
+            // While every server hears from a leader, no election starts, even if that leader
+            // cannot commit.
             let heard = leader.filter(all_hear);
             heard.or_else(other).or_else(|| world.host(first))
         }

@@ -1,4 +1,4 @@
-//! What a client waits for, and why it has no answer.
+//! Explains why a client's request has not received a response.
 
 use raftworks_sim::analysis::causes::{Whereabouts, whereabouts};
 use raftworks_sim::check::availability::Service;
@@ -10,10 +10,10 @@ use crate::i18n;
 use crate::t;
 use crate::words;
 
-/// The most letters of a request that stand in a headline.
+/// Maximum number of characters of a request to quote in a headline.
 const MOST_LETTERS: usize = 24;
 
-/// A request that hangs although a leader commits what it gets.
+/// Describes the first request that is stalled even though the leader can commit.
 pub(super) fn unanswered(cluster: &Cluster<'_>) -> Option<Situation> {
     let mut clients = cluster.world.clients().iter();
     let (client, request) = clients.find_map(|client| {
@@ -50,7 +50,7 @@ pub(super) fn unanswered(cluster: &Cluster<'_>) -> Option<Situation> {
     Some(said.with((client.id() == ClientId::READER).then_some(to_leader)))
 }
 
-/// Who waits for what while nothing can be committed.
+/// Describes a client that is waiting while the cluster cannot commit.
 pub(super) fn waits(cluster: &Cluster<'_>) -> String {
     let mut clients = cluster.world.clients().iter();
     let waiting = clients.find_map(|client| Some((client, client.current()?)));
@@ -76,19 +76,20 @@ pub(super) fn waits(cluster: &Cluster<'_>) -> String {
     }
 }
 
-/// Whether a request waits for longer than it should, or for somebody who will not answer.
+/// Returns whether a request is overdue or was sent to a server that cannot complete it.
 fn hangs(cluster: &Cluster<'_>, client: &Client, request: &Operation) -> bool {
     let patience_us = client.settings().timeout_us;
     let asked_at = request.asked_at.unwrap_or_default();
     let now = cluster.world.now();
-    // What was sent again a moment ago has not had its time yet.
+    // A request that was just retried is not overdue yet.
     let recent = |at: Time| at > now.after_us(patience_us / 2);
     let late = |us| now > asked_at.after_us(us) && !client.wakes_at().is_some_and(recent);
     if client.id() != ClientId::READER {
-        // It asks again by itself; what is wrong with the cluster matters more.
+        // Workload clients retry on their own, and unavailable servers are more important to
+        // report.
         return cluster.out.is_empty() && late(2 * patience_us);
     }
-    // Whom the reader asks in vain is told at once.
+    // Report the user's request immediately if its server cannot complete it.
     late(patience_us)
         || match whereabouts(cluster.world, client) {
             Some(Whereabouts::InLog { server, .. }) => server != cluster.center.id(),
@@ -97,7 +98,7 @@ fn hangs(cluster: &Cluster<'_>, client: &Client, request: &Operation) -> bool {
         }
 }
 
-/// Whether a server's own machine stands still.
+/// Returns whether the server itself is out of action, regardless of the network.
 fn is_out(cluster: &Cluster<'_>, server: ServerId) -> bool {
     let obstacle = cluster.outlook.obstacle(server, server, Service::Vote);
     obstacle.is_some()
@@ -108,7 +109,7 @@ fn request_again(client: &Client) -> Option<u64> {
     client.settings().retry.then_some(at.0)
 }
 
-/// A request, as it follows after “your”.
+/// Describes a request as a noun phrase that can follow "your".
 pub fn what(invocation: &Invocation) -> String {
     match invocation {
         Invocation::Command(command) => t!("status-write", write = short(&words::command(command))),

@@ -1,4 +1,5 @@
-//! What servers know of each other: the leader of its followers, and who takes whom for failed.
+//! Rows of the state panel that show the leader's replication progress and how accurately followers
+//! detect leader failures.
 
 use raftworks_sim::{FollowerProgress, Host, Role, Run, ServerId, Time, Turn, What, World};
 
@@ -7,7 +8,7 @@ use crate::i18n;
 use crate::t;
 use crate::words;
 
-/// A row of values that nothing is compared with.
+/// Builds a row of plain values, with no comparison between servers.
 fn row(name: &str, cells: impl Iterator<Item = Option<String>>) -> RowView {
     let cell = |value| CellView {
         value,
@@ -19,7 +20,7 @@ fn row(name: &str, cells: impl Iterator<Item = Option<String>>) -> RowView {
     }
 }
 
-/// How the leader sends to a follower, in a word or a few.
+/// Returns a short label for the leader's replication mode for a follower.
 fn state(progress: &FollowerProgress) -> String {
     match words::mode(progress).trim_start_matches([',', ' ']) {
         "" => t!("panel-replicates").to_owned(),
@@ -27,7 +28,7 @@ fn state(progress: &FollowerProgress) -> String {
     }
 }
 
-/// How far the leader has come with each follower; nothing while nobody leads.
+/// Returns the leader's replication progress for each follower, or no rows if there is no leader.
 pub(super) fn followers(world: &World) -> Vec<RowView> {
     let hosts = world.hosts();
     let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
@@ -54,17 +55,17 @@ pub(super) fn followers(world: &World) -> Vec<RowView> {
     ]
 }
 
-/// A server lost its patience with a leader.
+/// A follower's election timeout, viewed as a suspicion that the leader has failed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Suspicion {
     by: ServerId,
     leader: ServerId,
     since: Time,
-    /// How long the leader had been gone; none if it was well.
+    /// Time since the leader failed or stepped down, or `None` if it was still leading.
     gone_us: Option<u64>,
 }
 
-/// All suspicions up to this moment, and whether each server still has its last one.
+/// Returns all suspicions up to the playhead, and for each server whether it is still campaigning.
 fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
     let hosts = run.world().hosts().len();
     let mut latest: Vec<Option<Turn>> = vec![None; hosts];
@@ -73,7 +74,7 @@ fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
         return (all, vec![false; hosts]);
     };
     let asks = |role| matches!(role, Some(Role::Candidate | Role::PreCandidate));
-    // The first turns are about the beginning, and no events.
+    // The first record for each server holds its initial role and belongs to no event.
     let turns = outline.turns().iter().enumerate();
     let known = turns.take_while(|(place, turn)| *place < hosts || turn.number < run.moment());
     for (_, turn) in known {
@@ -87,7 +88,7 @@ fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
         } else if led == Some(turn.server) && gone.is_none() {
             gone = Some(turn.time);
         }
-        // Who was told to ask for votes suspects nobody.
+        // An election started by an action or a leadership transfer is not a suspicion.
         let brief = outline.briefs().get(turn.number as usize);
         let is_own = brief.is_some_and(|brief| brief.what == What::Deadline);
         let begins = asks(turn.role) && before == Some(Role::Follower) && is_own;
@@ -106,8 +107,8 @@ fn suspicions(run: &Run) -> (Vec<Suspicion>, Vec<bool>) {
     (all, still.collect())
 }
 
-/// Who takes the leader for failed, how often that was wrong, and how long it took where it was
-/// right; nothing before anybody did.
+/// Returns rows for each server's current suspicion, false alarms and latest detection time.
+/// Returns no rows until some server has suspected a leader.
 pub(super) fn detection(run: &Run) -> Vec<RowView> {
     let (all, still) = suspicions(run);
     if all.is_empty() {
@@ -172,7 +173,7 @@ mod tests {
         assert!(!all.is_empty() && !still.contains(&true), "{all:?}");
         let took = all[0].gone_us.unwrap();
         assert!((90_000..310_000).contains(&took), "{all:?}");
-        // Alone, a follower takes a leader for failed that is well, again and again.
+        // An isolated follower keeps suspecting a healthy leader.
         let cut = "servers 3\nserver 1 election-timeout 100ms..120ms\nat 1s partition 2 | rest\n";
         let run = run_of(cut, 1_900_000);
         let (all, still) = suspicions(&run);

@@ -1,8 +1,11 @@
-//! A trace that was opened: what was read, and what is known of each server at each of
-//! its lines.
+//! In-memory model of an imported trace, for the trace viewer.
 //!
-//! A trace of ours becomes a run, which has views of its own. What another program
-//! wrote is shown from here.
+//! A trace is a sequence of observations, each of which reveals part of one server's state. To seek
+//! quickly, the model keeps periodic checkpoints of the accumulated state and replays observations
+//! from the nearest one.
+//!
+//! The viewer is for traces from other Raft implementations. A Raftworks trace is replayed as a run
+//! instead, and needs the viewer only if the replay diverges.
 
 pub mod moment;
 pub mod reader;
@@ -10,47 +13,47 @@ pub mod reader;
 use raftworks_sim::trace::json::{Kind, Told};
 use raftworks_sim::trace::{Claim, Evidence, Judgement, Known, Name, Verdict};
 
-/// The most observations that are shown.
+/// Maximum number of observations that the viewer holds.
 pub const MAX_TOLD: usize = 200_000;
-/// So many moments are kept whole; those between them are made from the one before.
+/// Maximum number of checkpoints.
 const MOST_STOPS: usize = 64;
 
-/// What is known of each server, in the order in which they were heard of first.
+/// The known state of each server, in order of first appearance.
 type Servers = Vec<Known>;
 
-/// A trace of another program.
+/// An imported trace and the results of checking it.
 #[derive(Debug)]
 pub struct Trace {
-    /// What kind it is.
+    /// The trace's format.
     pub kind: Kind,
-    /// What became of each claim.
+    /// The check result for each invariant.
     pub judgements: Vec<Judgement>,
-    /// How many observations came after those that are shown.
+    /// Number of trailing observations that were dropped because of the size limit.
     pub left_out: u64,
     told: Vec<Told>,
     names: Vec<Name>,
-    /// The servers in the order in which they are shown.
+    /// Indexes into `names`, in display order.
     order: Vec<usize>,
-    /// The places of lines at which a claim is violated, in order.
+    /// Sorted indexes of the observations at which an invariant is violated.
     breaches: Vec<usize>,
     stops: Stops,
 }
 
-/// Two are the same when they are the one that was read.
+/// Compares by identity, because comparing contents would be expensive.
 impl PartialEq for Trace {
     fn eq(&self, other: &Trace) -> bool {
         std::ptr::eq(self, other)
     }
 }
 
-/// What is known at some places: after 0, `every`, twice `every` … observations.
+/// The state of all servers after every `interval` observations, starting with the empty state.
 #[derive(Debug)]
 struct Stops {
     every: usize,
     kept: Vec<Servers>,
 }
 
-/// What was read so far.
+/// Accumulates observations into a [`Trace`].
 #[derive(Debug)]
 pub struct Gathering {
     told: Vec<Told>,
@@ -74,7 +77,7 @@ impl Default for Gathering {
 }
 
 impl Gathering {
-    /// One more observation.
+    /// Appends an observation, and takes a checkpoint if one is due.
     fn add(&mut self, told: Told) {
         let name = &told.seen.server;
         let place = self.names.iter().position(|known| known == name);
@@ -92,10 +95,10 @@ impl Gathering {
         }
     }
 
-    /// Everything was read, so many observations, and judged.
+    /// Builds the trace. `total` counts all observations in the file, including dropped ones.
     fn finish(self, kind: Kind, observations: u64, judgements: Vec<Judgement>) -> Trace {
         let mut order: Vec<usize> = (0..self.names.len()).collect();
-        // Numbers by their size, and then words.
+        // Sort numeric names by value, followed by the other names alphabetically.
         let key = |place: &usize| {
             let name = self.names.get(*place).cloned().unwrap_or_default();
             (name.parse::<u64>().unwrap_or(u64::MAX), name)
@@ -126,7 +129,8 @@ impl Gathering {
 }
 
 impl Stops {
-    /// One more; when there are too many, every other one is let go.
+    /// Appends a checkpoint. If there are too many, drops every second one and doubles the
+    /// interval.
     fn keep(&mut self, servers: Servers) {
         self.kept.push(servers);
         if self.kept.len() > MOST_STOPS {
@@ -141,12 +145,12 @@ impl Stops {
 }
 
 impl Trace {
-    /// How many observations there are; at least one.
+    /// Returns the number of observations, which is at least one.
     pub fn total(&self) -> usize {
         self.told.len()
     }
 
-    /// What is known after the observation at this place.
+    /// Returns the known state of each server after the observation at `index`.
     fn at(&self, place: usize) -> Servers {
         let count = (place + 1).min(self.told.len());
         let stop = (count / self.stops.every).min(self.stops.kept.len().saturating_sub(1));
@@ -162,24 +166,25 @@ impl Trace {
         servers
     }
 
-    /// The place of a line, or of the one after it.
+    /// Returns the index of the first observation on or after file line `line`, or of the last
+    /// observation if there is none.
     pub fn place_of(&self, line: u64) -> usize {
         let place = self.told.partition_point(|told| told.line < line);
         place.min(self.told.len().saturating_sub(1))
     }
 
-    /// The next place after this one at which a claim is violated.
+    /// Returns the index of the first violation after observation `index`.
     pub fn next_breach(&self, place: usize) -> Option<usize> {
         self.breaches.iter().copied().find(|&breach| breach > place)
     }
 
-    /// The last one before it.
+    /// Returns the index of the last violation before observation `index`.
     pub fn previous_breach(&self, place: usize) -> Option<usize> {
         let mut before = self.breaches.iter().copied();
         before.rfind(|&breach| breach < place)
     }
 
-    /// What is violated in this line.
+    /// Returns the invariants violated on file line `line`, with their evidence.
     fn evidence(&self, line: u64) -> Vec<(Claim, Evidence)> {
         let mut all = Vec::new();
         for judgement in &self.judgements {

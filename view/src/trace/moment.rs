@@ -1,5 +1,5 @@
-//! One line of a trace of another program: what every server is known to be then, and
-//! the lines around it.
+//! View models of the trace viewer: the known state of every server after one observation, and the
+//! list of observations.
 
 use std::ops::Range;
 
@@ -11,108 +11,108 @@ use crate::i18n;
 use crate::term_class;
 use crate::words;
 
-/// The most servers that are drawn.
+/// Maximum number of servers to show.
 pub const MOST_SERVERS: usize = 100;
 
-/// What is known after a line.
+/// The known state of the cluster after one observation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct MomentView {
-    /// Its place among all observations.
+    /// The index of the observation.
     pub place: usize,
-    /// How many there are.
+    /// Total number of observations.
     pub total: usize,
-    /// Its number in the file.
+    /// The observation's line number in the file.
     pub line: u64,
-    /// When it was, by the clock of the trace.
+    /// The observation's formatted timestamp, if it has one.
     pub time: Option<String>,
-    /// What it said.
+    /// Description of the observation.
     pub summary: String,
-    /// What is violated in it.
+    /// The invariants violated on this line, with their evidence.
     pub evidence: Vec<(Claim, Evidence)>,
-    /// The index of the first column.
+    /// The log index of the first column.
     pub first: u64,
-    /// How many columns there are.
+    /// Number of log columns.
     pub columns: u64,
-    /// The highest index in a log.
+    /// The highest log index known on any server.
     pub longest: u64,
-    /// The servers.
+    /// One row per server, in display order.
     pub servers: Vec<ServerRow>,
-    /// How many more there are.
+    /// Number of further servers that are not shown.
     pub more: usize,
 }
 
-/// A server at that moment. What is not known is nothing.
+/// The known state of one server. Fields that the trace has not revealed are `None`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ServerRow {
-    /// Its name.
+    /// The server's name in the trace.
     pub name: Name,
-    /// Whether the line is about it.
+    /// Whether the current observation is about this server.
     pub told: bool,
-    /// What it takes itself for.
+    /// The role that the server reported.
     pub role: Option<ObservedRole>,
-    /// Its term.
+    /// The server's current term.
     pub term: Option<u64>,
-    /// The class that colours it.
+    /// CSS class for the color of that term.
     pub term_class: String,
-    /// Its vote in that term.
+    /// The server's vote in that term. `Some(None)` means that it has not voted.
     pub vote: Option<Option<Name>>,
-    /// Its commit index.
+    /// The server's commit index.
     pub commit: Option<u64>,
-    /// What it applied last.
+    /// The index of the last entry that the server applied.
     pub applied: Option<u64>,
-    /// The columns of its log.
+    /// The visible columns of the server's log.
     pub cells: Vec<Cell>,
 }
 
-/// A place in a log.
+/// One index of a traced server's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Cell {
-    /// The index.
+    /// The log index.
     pub index: u64,
-    /// What is known of it.
+    /// The known contents at this index.
     pub what: What,
-    /// Whether its server calls it committed.
+    /// Whether the index is at or below the server's commit index.
     pub committed: bool,
-    /// Whether it is the last one that it calls committed.
+    /// Whether this is the server's commit index.
     pub is_commit: bool,
-    /// Whether it is the last one that it applied.
+    /// Whether this is the last index that the server applied.
     pub is_applied: bool,
 }
 
-/// What is known of a place in a log.
+/// The known contents of one index of a traced server's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum What {
-    /// An entry of this term, and the class that colours it.
+    /// An entry, with its term and the CSS class for that term's color.
     Entry(u64, String),
-    /// An entry, and no more is known.
+    /// An entry whose term is unknown.
     Unknown,
-    /// A snapshot took its place.
+    /// An entry that has been compacted into a snapshot.
     InSnapshot,
-    /// The log has ended, as far as is known.
+    /// An index beyond the known end of the log.
     Nothing,
 }
 
-/// A line of the list.
+/// One row in the list of observations.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LineRow {
-    /// Its place.
+    /// The index of the observation.
     pub place: usize,
-    /// Its number in the file.
+    /// The observation's line number in the file.
     pub line: u64,
-    /// The server.
+    /// The name of the observed server.
     pub server: Name,
-    /// What it said.
+    /// Description of the observation.
     pub summary: String,
-    /// Whether a claim is violated in it.
+    /// Whether an invariant is violated at this observation.
     pub breach: bool,
-    /// Whether it comes after the playhead.
+    /// Whether the observation comes after the playhead.
     pub later: bool,
-    /// Whether the playhead is there.
+    /// Whether the playhead is at this observation.
     pub now: bool,
 }
 
-/// The moment after the observation at a place; `first` is the index of the first
-/// column, or none for the end of the logs.
+/// Returns the known state after the observation at `index`. The log window starts at log index
+/// `first`, or shows the end of the logs if `first` is `None`.
 pub fn moment(trace: &Trace, place: usize, first: Option<u64>, columns: u64) -> MomentView {
     let place = place.min(trace.total().saturating_sub(1));
     let servers = trace.at(place);
@@ -142,7 +142,7 @@ pub fn moment(trace: &Trace, place: usize, first: Option<u64>, columns: u64) -> 
     }
 }
 
-/// The lines at these places.
+/// Returns the rows for the observations in `indexes`, with the playhead at observation `playhead`.
 pub fn lines(trace: &Trace, places: Range<usize>, now: usize) -> Vec<LineRow> {
     let all = trace.told.get(places.clone()).into_iter().flatten();
     let rows = all.zip(places).map(|(told, place)| LineRow {
@@ -157,7 +157,7 @@ pub fn lines(trace: &Trace, places: Range<usize>, now: usize) -> Vec<LineRow> {
     rows.collect()
 }
 
-/// The highest index that is known of a server.
+/// Returns the highest log index that a server is known to have.
 fn end_of(known: &Known) -> u64 {
     let commit = known.commit_index.unwrap_or(0);
     known.last().unwrap_or(0).max(commit)
@@ -278,7 +278,7 @@ mod tests {
         assert!(moment(&trace, 2, None, 4).time.is_some());
     }
 
-    /// Wherever one goes, it is as if everything before had been read once more.
+    /// Seeking through checkpoints must give the same state as reading from the start.
     #[test]
     fn every_moment_of_a_long_trace_is_the_same_from_any_side() {
         let mut text = String::new();

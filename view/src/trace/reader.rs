@@ -1,4 +1,17 @@
-//! Reader a trace in small steps, so that the page can do other things in between.
+//! Incremental trace reader. It processes one line per step, so that a large file does not block
+//! the UI.
+//!
+//! ```
+//! use raftworks_view::trace::reader::Reader;
+//!
+//! let mut reader = Reader::default();
+//! reader.feed(b"{\"server\": 1, \"term\": 1}\n{\"server\": 2, ");
+//! while reader.step().unwrap() {}
+//! assert_eq!(reader.lines(), 1);
+//!
+//! reader.feed(b"\"term\": 1}\n");
+//! assert!(reader.finish().is_ok());
+//! ```
 
 use std::rc::Rc;
 
@@ -8,58 +21,58 @@ use raftworks_sim::trace::json::{Import, Kind, MAX_LINE_BYTES, Replay, TraceErro
 
 use super::{Gathering, MAX_TOLD, Trace};
 
-/// The largest file that is read, in bytes: the page keeps much of it in memory.
+/// Maximum size of a trace file. The limit exists because much of the trace is kept in memory.
 pub const MAX_FILE_BYTES: u64 = 128 << 20;
 
-/// A trace that is being read.
+/// Parses and checks a trace that arrives in chunks.
 pub struct Reader {
     import: Import,
-    /// What is shown of it.
+    /// The observations collected for the viewer.
     gathering: Gathering,
-    /// Whether no more of it can be shown.
+    /// Whether the limit on observations has been reached.
     full: bool,
-    /// What was handed over and not read so far.
+    /// Buffered input.
     bytes: Vec<u8>,
-    /// Where that begins.
+    /// Offset of the first unread byte in `bytes`.
     from: usize,
 }
 
-/// What came of it.
+/// A successfully loaded trace.
 pub enum Found {
-    /// A trace of ours.
+    /// A trace exported by Raftworks, which has been replayed.
     Own(Box<Own>),
-    /// One of another program.
+    /// A trace from another Raft implementation.
     Other(Rc<Trace>),
 }
 
-/// A trace of ours that was replayed.
+/// A Raftworks trace and the result of replaying it.
 pub struct Own {
-    /// What came of that.
+    /// The comparison between the trace and the replay.
     pub replay: Replay,
-    /// What became of each claim.
+    /// The check result for each invariant.
     pub judgements: Vec<Judgement>,
-    /// The run, up to the end of the trace or the first difference.
+    /// The replayed run, up to the end of the trace or the first divergence.
     pub run: Run,
-    /// The text of its scenario.
+    /// The source text of the scenario.
     pub text: String,
-    /// What the trace says itself, when the run differs.
+    /// The trace as recorded. Set only if the replay diverged from it.
     pub trace: Option<Rc<Trace>>,
 }
 
-/// Why a trace is not read, or not written.
+/// An error from loading or saving a trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Refusal {
-    /// It is wrong.
+    /// The trace is malformed.
     Wrong(TraceError),
-    /// The file is too large: so many bytes.
+    /// The file is too large. Holds its size in bytes.
     TooLarge(u64),
-    /// It has more observations than can be shown.
+    /// The trace has more observations than the viewer can hold.
     TooMany,
-    /// Its lines tell nothing of any server.
+    /// The trace contains no observations of any server.
     NothingSaid,
-    /// The browser does not let it be read.
+    /// The browser could not read the file.
     Unreadable,
-    /// The run that was to be saved is too long for a file that could be opened again.
+    /// The run is too long to export, because the file could not be loaded again.
     RunTooLong,
 }
 
@@ -76,14 +89,19 @@ impl Default for Reader {
 }
 
 impl Reader {
-    /// Hands over more of the file.
+    /// Appends the next chunk of the file to the input buffer.
     pub fn feed(&mut self, bytes: &[u8]) {
         self.bytes.drain(..self.from);
         self.from = 0;
         self.bytes.extend_from_slice(bytes);
     }
 
-    /// Reads one line. Says whether there was a whole one.
+    /// Processes one line. Returns `false` if no complete line is buffered.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the line is malformed, or if a trace from another implementation has too many
+    /// observations.
     pub fn step(&mut self) -> Result<bool, Refusal> {
         let rest = self.bytes.get(self.from..).unwrap_or_default();
         let end = rest.iter().position(|&byte| byte == b'\n');
@@ -96,12 +114,16 @@ impl Reader {
         Ok(true)
     }
 
-    /// How many lines were read.
+    /// Returns the number of lines read so far.
     pub fn lines(&self) -> u64 {
         self.import.lines()
     }
 
-    /// There is nothing more to read.
+    /// Processes the remaining input and returns the loaded trace.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`Self::step`], or if the trace is empty or has no observations.
     pub fn finish(mut self) -> Result<Found, Refusal> {
         while self.step()? {}
         let rest = self.bytes.len() - self.from;
@@ -136,7 +158,7 @@ impl Reader {
         let told = told.map_err(Refusal::Wrong)?;
         self.full |= self.gathering.told.len() + told.len() > MAX_TOLD;
         if self.full {
-            // A trace of ours is replayed all the same.
+            // A Raftworks trace can still be replayed without keeping its observations.
             return match self.import.kind() {
                 Some(Kind::Raftworks) => Ok(()),
                 _ => Err(Refusal::TooMany),
@@ -149,7 +171,7 @@ impl Reader {
     }
 }
 
-/// Reads a text at once.
+/// Reads a whole trace, feeding it in small chunks.
 #[cfg(test)]
 pub(super) fn read(text: &str) -> Result<Found, Refusal> {
     let mut reader = Reader::default();

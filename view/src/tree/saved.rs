@@ -1,5 +1,7 @@
-//! Branches as text, so that they are there again when the page was loaded anew: a line for
-//! each, with the link to where it stands.
+//! Serialization of the branch tree, so that it survives a page reload.
+//!
+//! The first line holds the ID of the current branch. Each further line holds one branch's metadata
+//! and a share link to its run.
 
 use form_urlencoded::Serializer;
 
@@ -7,7 +9,7 @@ use super::{Branch, Fork, MOST_BRANCHES, SavedRun, Tree};
 use crate::link::{Link, decode, encode, pairs, value};
 
 impl Tree<SavedRun> {
-    /// All branches as text; `played` is the one that is played.
+    /// Serializes all branches. `current_run` is the state of the current branch.
     pub fn save(&self, played: &SavedRun) -> String {
         let lines = self.branches.iter().map(|branch| {
             let mut place = Serializer::new(String::new());
@@ -25,8 +27,11 @@ impl Tree<SavedRun> {
         format!("{}\n{}", self.current, lines.join("\n"))
     }
 
-    /// Reads them, if what is played is still the branch that was played then. Its run is the
-    /// one that is played already.
+    /// Restores a tree written by [`save`](Self::save), replaying every branch except the current
+    /// one.
+    ///
+    /// Returns `None` if `text` is malformed, or if the saved current branch has a different
+    /// scenario or seed than `current_run`.
     pub fn read(text: &str, played: &SavedRun) -> Option<Tree<SavedRun>> {
         let (current, lines) = text.split_once('\n')?;
         let current = current.parse().ok()?;

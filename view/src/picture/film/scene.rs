@@ -1,4 +1,5 @@
-//! What is filmed: the cluster on its ring, its logs, or the sequence of its messages.
+//! The views that can be recorded as an animated SVG: the cluster, its logs, or the sequence
+//! diagram.
 
 use std::sync::Arc;
 
@@ -11,27 +12,28 @@ use crate::diagram::window::Window;
 use crate::diagram::{Choice, Chosen, Now, Plot, draw};
 use crate::words;
 
-/// Room for the names of lanes, in CSS pixels.
+/// Width reserved for the lane names, in CSS pixels.
 const NAMES: f64 = 64.0;
-/// The height of the axis above them, and what is free above that.
+/// Height of the time axis and of the margin above it, in CSS pixels.
 const AXIS: f64 = 22.0;
 const ABOVE: f64 = 12.0;
-/// Messages that leave within the picture end so much later, in microseconds.
+/// Time simulated past the end of the range, in microseconds, so that messages sent within it have
+/// a complete arrow.
 const LANDING_US: u64 = 200_000;
 
-/// What of a cluster is drawn.
+/// The view to render as an image.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Subject {
-    /// Its servers on a ring, and the messages between them.
+    /// The cluster view: servers in a ring, and the messages between them.
     #[default]
     Cluster,
-    /// Its logs, aligned by index.
+    /// The servers' logs, aligned by index.
     Logs,
-    /// Its messages in time, with a lane for each server.
+    /// The sequence diagram.
     Sequence,
 }
 
-/// The same with all that it takes to draw it.
+/// An [`ImageSubject`] together with its precomputed layout.
 pub(super) enum Scene {
     Cluster(Layout),
     Logs(Table),
@@ -39,7 +41,7 @@ pub(super) enum Scene {
 }
 
 impl Scene {
-    /// What is drawn of a run between two moments, in so much room.
+    /// Lays out `subject` for the given viewport and time range.
     pub(super) fn new(
         subject: Subject,
         room: Room,
@@ -69,7 +71,7 @@ impl Scene {
         }
     }
 
-    /// Where a part is at this time, if it moves.
+    /// Returns the translation of `part` at `time`, or `None` if it has none.
     pub(super) fn place_of(&self, world: &World, part: &Part, time: Time) -> Option<Point> {
         match self {
             Scene::Cluster(layout) => place_of(world, layout, part, Drawn::at(time)),
@@ -80,7 +82,8 @@ impl Scene {
     }
 }
 
-/// The messages of a stretch of time. What did not happen yet is veiled.
+/// The sequence diagram of a time range. It is drawn once, and a moving overlay dims the part after
+/// the playhead.
 pub(super) struct Sequence {
     window: Window,
     width: f64,
@@ -126,7 +129,7 @@ impl Sequence {
             lanes,
             (self.width, height, AXIS),
         );
-        // All of it has happened; the veil says what has not.
+        // Put the diagram's own playhead out of view; the animated overlay replaces it.
         let now = Now {
             moment: run.moment(),
             time_us: u64::MAX,
@@ -149,7 +152,7 @@ impl Sequence {
         picture.inside(&PAINTS.map(colour))
     }
 
-    /// Where the playhead is.
+    /// Returns the position of the playhead at `time`.
     fn at(&self, time: Time) -> Point {
         let part = (time.0 as f64 - self.window.from) / self.window.span;
         Point {
@@ -159,7 +162,7 @@ impl Sequence {
     }
 }
 
-/// The playhead, and what comes after it.
+/// Renders the playhead and the overlay that dims everything to its right.
 fn veil(width: f64, height: f64) -> String {
     let height = crate::fixed::tenths(height);
     format!(

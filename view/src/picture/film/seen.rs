@@ -1,42 +1,43 @@
-//! What was seen in a film, and when; and the rules that show it then and there.
+//! Sprites of an animated SVG, and the CSS keyframes that show, hide and move them.
 
 use std::fmt::Write as _;
 
 use super::super::{Point, translate};
 use crate::fixed::{Fixed, tenths};
 
-/// A way that is off by less than this is the same, in CSS pixels.
+/// Tolerance for dropping a keyframe that interpolation would reproduce, in CSS pixels.
 const CLOSE: f64 = 0.3;
 const VISIBLE: &str = "visibility:visible";
 const HIDDEN: &str = "visibility:hidden";
 
-/// Something that looked the same for a while.
+/// A piece of markup with its visibility intervals and its motion.
 pub(super) struct Seen {
-    /// Tells what looks like this from all others.
+    /// Identifies the appearance. Parts with the same key can reuse this sprite.
     key: String,
-    /// The part of the picture that looked like this last.
+    /// Key of the part that last used this sprite.
     pub(super) who: String,
-    /// Its markup; of a group, the tag that begins it.
+    /// The element's markup, or the opening tags for a group.
     markup: String,
-    /// From when to when it was seen, in milliseconds.
+    /// Intervals during which the sprite is visible, in milliseconds.
     shown: Vec<(f64, f64)>,
-    /// Where it was when, if it moves.
+    /// Keyframes with their times in milliseconds. Empty if the sprite has no position of its own.
     way: Vec<(f64, Place)>,
-    /// What is in it, if it is a group.
+    /// Child sprites, if this is a group.
     pub(super) inside: Vec<Seen>,
 }
 
-/// Where something is that moves.
+/// The animated properties of a sprite at one keyframe.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Place {
-    /// At a point, and how much of it can be seen.
+    /// Position and opacity.
     At(Point, f64),
-    /// So much of a ring is gone.
+    /// Elapsed fraction of the election timeout ring.
     Ring(f64),
 }
 
 impl Seen {
-    /// One with this key that is free, or a new one right after the one before.
+    /// Returns a free sprite with this key, or inserts a new one at `cursor`. Moves `cursor` past
+    /// the result, so that new sprites keep their drawing order.
     pub(super) fn among<'a>(
         all: &'a mut Vec<Seen>,
         place: &mut usize,
@@ -61,7 +62,7 @@ impl Seen {
         &mut all[at]
     }
 
-    /// When it was seen last.
+    /// Returns the end of the last visible interval, in milliseconds.
     pub(super) fn until(&self) -> f64 {
         self.shown.last().map_or(0.0, |(_, until)| *until)
     }
@@ -73,7 +74,7 @@ impl Seen {
         }
     }
 
-    /// It is there now. What lies on the way between two places needs no words.
+    /// Adds a keyframe, and drops the previous one if linear interpolation reproduces it.
     pub(super) fn go(&mut self, at_ms: f64, place: Place) {
         let begun = self.shown.last().map_or(0.0, |(from, _)| *from);
         if let [.., (before_ms, before), (last_ms, last)] = self.way.as_slice()
@@ -90,7 +91,8 @@ impl Seen {
         }
     }
 
-    /// Writes it as SVG, and its motion as a rule.
+    /// Appends the sprite's SVG to `to` and its animation to `sheet`. A stationary sprite needs no
+    /// animation if it is visible exactly when its parent is.
     pub(super) fn write(&self, around: &[(f64, f64)], sheet: &mut Sheet, to: &mut String) {
         let (tag, rest) = self.markup.split_once(' ').unwrap_or((&self.markup, ""));
         to.push_str(tag);
@@ -108,7 +110,7 @@ impl Seen {
         } else {
             rest.to_owned()
         };
-        // Where it is when nothing moves.
+        // Static attributes for renderers that do not animate, and for still images.
         match self.way.first() {
             Some((_, Place::At(at, _))) => {
                 let _ = write!(to, " transform=\"{}\"", translate(*at));
@@ -131,11 +133,11 @@ impl Seen {
         }
     }
 
-    /// When it is seen, and where it is then, as keyframes.
+    /// Returns the body of the `@keyframes` rule for the sprite's visibility and motion.
     fn frames(&self, length_ms: f64, is_seen_first: bool) -> String {
         let (mut frames, mut last) = (String::new(), -1.0);
         let mut frame = |at_ms: f64, declaration: &[&str]| {
-            // No two frames are one: a jump takes a hundredth of a percent.
+            // Keyframe offsets must be distinct, so a jump takes 0.01% of the animation.
             last = (at_ms / length_ms * 100.0).max(last + 0.01).min(100.0);
             let _ = write!(frames, "{}%{{{}}}", Fixed(last, 2), declaration.join(";"));
         };
@@ -150,7 +152,8 @@ impl Seen {
                 frame(until, &[then]);
                 continue;
             };
-            // What moves does not appear by steps: until now it was hidden.
+            // Moving sprites use linear timing, so an explicit keyframe must keep them hidden until
+            // now.
             if from > 0.0 {
                 frame(from, &[HIDDEN]);
             }
@@ -189,7 +192,7 @@ impl Place {
         }
     }
 
-    /// As a declaration, after others.
+    /// Formats the keyframe as CSS declarations.
     fn declaration(self) -> String {
         match self {
             Place::At(at, seen) => {
@@ -205,11 +208,11 @@ impl Place {
     }
 }
 
-/// The rules that move a film. What moves alike has one.
+/// The CSS animation rules of a recording. Sprites with identical keyframes share a rule.
 pub(super) struct Sheet {
     name: &'static str,
     length_ms: f64,
-    /// Keyframes, and how the time between them passes.
+    /// The keyframes and timing-function declaration of each rule.
     rules: Vec<(String, &'static str)>,
 }
 
@@ -235,7 +238,8 @@ impl Sheet {
         })
     }
 
-    /// All of it. Where motion is unwelcome, this moment of it stands still.
+    /// Renders the style sheet. Under `prefers-reduced-motion`, the animation is paused at
+    /// `still_frame_ms`.
     pub(super) fn into_text(self, rest_ms: f64) -> String {
         if self.rules.is_empty() {
             return String::new();
