@@ -1,4 +1,6 @@
-//! `window.raftworks`: the JavaScript API, documented in `docs/javascript-api.md`.
+//! The JavaScript API that is exposed as `window.raftworks`, and the entry point for Web Workers.
+//!
+//! The API is documented in `docs/javascript-api.md`.
 
 use js_sys::{Array, Error, Object, Reflect};
 use raftworks_sim::analysis::report::{ServerReport, ViolationReport};
@@ -25,7 +27,7 @@ pub fn work(request: JsValue, post_message: js_sys::Function) {
     });
 }
 
-/// What `raftworks.state()` returns.
+/// Return value of `raftworks.state()`.
 #[derive(Serialize)]
 struct State {
     version: u32,
@@ -66,7 +68,7 @@ struct ClientState {
     completed: u64,
 }
 
-/// A syntax error, or an action that cannot be performed.
+/// Error object returned to JavaScript for a syntax error or an action that cannot be performed.
 #[derive(Serialize)]
 struct Refused {
     line: u32,
@@ -97,7 +99,8 @@ fn outcome(result: Result<(), ParseError>) -> Result<JsValue, JsValue> {
     }
 }
 
-/// A whole number from 0 on, or an error that says which argument is wrong.
+/// Converts the argument `name` to a non-negative integer, or returns a JavaScript error that names
+/// it.
 fn whole(value: &JsValue, name: &str) -> Result<u64, JsValue> {
     let number = value
         .as_f64()
@@ -294,13 +297,15 @@ fn methods() -> Vec<(&'static str, Method)> {
     ]
 }
 
-/// Breaks this instance, so that the guard can be tested.
+/// Panics, so that tests can exercise the crash guard.
 #[allow(clippy::panic, reason = "the guard has to be tested with a real one")]
 fn panic_on_purpose() -> Result<JsValue, JsValue> {
     panic!("a panic on purpose")
 }
 
-/// Puts `raftworks` on the window, and tells that it is there.
+/// Installs `window.raftworks` and dispatches the `raftworks:ready` event.
+///
+/// Does nothing if the API is already installed.
 pub fn publish(player: &Player) {
     let Some(window) = browser::window() else {
         return;
@@ -313,7 +318,7 @@ pub fn publish(player: &Player) {
         let player = player.clone();
         let function: Closure<dyn Fn(JsValue) -> Result<JsValue, JsValue>> =
             Closure::new(move |argument: JsValue| method(&player, &argument));
-        // The API lives as long as the page.
+        // Leak the closure: the API lives as long as the page.
         let _ = Reflect::set(&object, &name.into(), &function.into_js_value());
     }
     let _ = Reflect::set(&window, &"raftworks".into(), &object);

@@ -1,7 +1,7 @@
-//! The page and the embed: words left, picture right, time below.
+//! The root component, which renders either the full playground or the embedded player.
 //!
-//! What the page shows is one value ([`Page`]) that changes in one place, and whatever the
-//! reader does is a command that is performed here.
+//! All UI state is one `AppState` value, updated by a reducer. Components never change it directly:
+//! they emit commands, which are executed here.
 
 pub(crate) mod address;
 mod embedded;
@@ -43,25 +43,25 @@ use address::use_address;
 use embedded::Embedded;
 use keys::use_keys;
 
-/// Which of the two forms of the page this is.
+/// Mode in which the application runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Mode {
-    /// The whole page.
+    /// The full playground.
     Page,
-    /// A small player inside somebody else's page.
+    /// A compact player embedded in a third-party page.
     Embed,
 }
 
 /// Properties of [`App`].
 #[derive(Properties, PartialEq)]
 pub struct AppProps {
-    /// The player.
+    /// Shared player handle.
     pub player: Player,
-    /// What it shows first.
+    /// Initial UI state.
     pub page: Page,
 }
 
-/// What the page shows, where Yew keeps it.
+/// Wrapper that lets Yew's `use_reducer` hold the UI state.
 #[derive(Clone, PartialEq, Default)]
 struct Shown(Rc<Page>);
 
@@ -73,7 +73,7 @@ impl Reducible for Shown {
     }
 }
 
-/// The page, or the embed.
+/// Root component of both the playground and the embedded player.
 #[component]
 pub fn App(props: &AppProps) -> Html {
     let shown = use_reducer_eq(|| Shown(Rc::new(props.page.clone())));
@@ -102,7 +102,8 @@ pub fn App(props: &AppProps) -> Html {
     html! { <>{ content }{ status }</> }
 }
 
-/// Performs a command. `open_room` follows the open tab, for commands that finish later.
+/// Executes a command. `active_tab` always holds the current tab, for commands that complete
+/// asynchronously.
 fn perform(
     player: &Player,
     page: &Page,
@@ -111,7 +112,7 @@ fn perform(
     command: Command,
 ) {
     if page.gate.is_some() && !matches!(command, Command::Page(_)) {
-        // It was asked about this moment.
+        // A pending preflight warning only applies to the state in which it was raised.
         change.dispatch(Change::Gate(None));
     }
     match command {
@@ -122,15 +123,15 @@ fn perform(
                 .then(|| player.with(|run, _| gate(run, &actions)))
                 .flatten();
             if let Some(gate) = gate {
-                // Time stands still until the reader has decided.
+                // Pause until the user confirms or cancels.
                 player.pause();
                 change.dispatch(Change::Projection(Projection::Ring));
                 return change.dispatch(Change::Gate(Some(Rc::new(gate))));
             }
-            // Time stood still for what a chapter asks for.
+            // Resume playback if a chapter was waiting for this action.
             let was_asked = player.with(|run, _| run.world().invitation().is_some());
             player.act_all(actions);
-            // And in the laboratory, the next step waits for this one.
+            // Also resume in the labs, where the next step waits for this one to complete.
             if was_asked || page.room.is_in(Room::Labs) {
                 player.play();
             }
@@ -145,12 +146,13 @@ fn perform(
         Command::Page(next) => {
             if let Change::Room(room) = next {
                 if page.room == crdt::ROOM && room != page.room {
-                    // The reader finds their own cluster again.
+                    // Return to the user's own cluster.
                     player.leave_application();
                     player.set_pace(Pace::Reading);
                 }
                 if page.room == Room::Learn && room.is_in(Room::Labs) {
-                    // The chapter must not go on to crash servers behind a question.
+                    // Keep the chapter's script from crashing servers while a lab analyzes the
+                    // cluster.
                     player.pause();
                 }
                 learn::enter(player, room);
@@ -171,7 +173,7 @@ fn perform(
             let (taken, open_room) = (player.clone(), Rc::clone(open_room));
             open_room.set(Room::BreakIt);
             let disable_rule = move |lazy: Lazy| {
-                // The user may have left during the download.
+                // The user may have switched tabs during the download.
                 if open_room.get() == Room::BreakIt {
                     (lazy.take_away)(&taken, rule);
                 }
@@ -193,7 +195,7 @@ fn perform(
 }
 
 fn go(player: &Player, page: &Page, to: Move) {
-    // Where somebody is told something, one step is a sentence.
+    // In narrated views, stepping moves by caption instead of by event.
     let is_told = matches!(page.room, Room::Learn | crdt::ROOM) || page.is_lecture;
     let faster = |faster| {
         let speed = next_speed(player.head().speed, faster);
@@ -218,14 +220,14 @@ fn go(player: &Player, page: &Page, to: Move) {
     }
 }
 
-/// Hands the picture of this moment to the reader as a file.
+/// Exports the current state as an image file.
 fn save(player: &Player, subject: Subject, file: File) {
     let saved = player.clone();
     let save = move |lazy: Lazy| (lazy.save)(&saved, subject, file);
     lazy::with(player, save, Callback::noop());
 }
 
-/// The whole page.
+/// Layout of the full playground.
 #[component]
 fn Site(ui: &Ui) -> Html {
     let (page, player) = (&ui.page, &ui.player);
@@ -264,7 +266,7 @@ fn Site(ui: &Ui) -> Html {
     );
     let is_explored = page.room == Room::Explore || page.panel != Panel::default();
     let is_lab = !is_explored && lazy.is_some() && (page.room.has_own_picture() || lab.is_some());
-    // What the styles of several parts depend on.
+    // State classes that the styles of several components depend on.
     let state = classes!(
         "page",
         page.is_lecture.then_some("is-lecture"),
@@ -306,7 +308,8 @@ fn Site(ui: &Ui) -> Html {
     }
 }
 
-/// A scenario with an application is shown in both worlds, wherever it comes from.
+/// Switches to the Raft vs. CRDTs lab whenever a scenario with an application is loaded, from any
+/// source.
 #[hook]
 fn use_application(ui: &Ui) {
     let has_one = use_view(&ui.player, ViewPace::Calm, (), |(), run, _| {
@@ -320,7 +323,7 @@ fn use_application(ui: &Ui) {
     });
 }
 
-/// What the laboratory says, while the reader is there and nothing else is open.
+/// Returns the quorum lab's view model while that lab is open and no panel covers it.
 #[hook]
 fn use_lab(ui: &Ui, lazy: Option<Lazy>) -> Option<Rc<LabView>> {
     let page = &ui.page;

@@ -1,5 +1,7 @@
-//! What the page needs of the browser, owned by values that release it when
-//! they are dropped.
+//! Thin wrappers around browser APIs.
+//!
+//! Listeners, timers and observers are RAII guards that unregister when dropped. In native tests
+//! there is no window, so lookups return `None` or a default.
 
 mod focus;
 mod storage;
@@ -35,7 +37,7 @@ pub use workers::{WorkerPool, serve_request};
 /// URL of the book, relative to the playground.
 pub const BOOK: &str = "book/index.html";
 
-/// The window, when there is one: native tests have none.
+/// Returns the window, or `None` in native tests.
 pub fn window() -> Option<Window> {
     if cfg!(target_arch = "wasm32") {
         web_sys::window()
@@ -44,19 +46,19 @@ pub fn window() -> Option<Window> {
     }
 }
 
-/// The document, when there is one.
+/// Returns the document, or `None` in native tests.
 pub fn document() -> Option<Document> {
     window()?.document()
 }
 
-/// Tells the window that something happened.
+/// Dispatches a custom event with this name on the window.
 pub fn announce(name: &str) {
     if let (Some(window), Ok(event)) = (window(), web_sys::CustomEvent::new(name)) {
         let _ = window.dispatch_event(event.unchecked_ref());
     }
 }
 
-/// Says why there is nothing to see, instead of showing something else.
+/// Replaces the contents of `root` with an error message, and dispatches `raftworks:refused`.
 pub fn refuse(root: &Element, reason: &str) {
     root.set_inner_html("<p class=\"refused\" role=\"alert\"></p>");
     if let Some(place) = root.first_element_child() {
@@ -65,7 +67,8 @@ pub fn refuse(root: &Element, reason: &str) {
     announce("raftworks:refused");
 }
 
-/// How far the picture has come that moves until the program is there, in milliseconds.
+/// Returns the elapsed time of the placeholder animation that plays while the application loads, in
+/// milliseconds.
 pub fn film_ms() -> Option<f64> {
     let animation = document()?.get_animations().get(0);
     animation
@@ -74,7 +77,7 @@ pub fn film_ms() -> Option<f64> {
         .current_time()
 }
 
-/// Milliseconds since the page started.
+/// Returns the milliseconds since the page started loading, from `performance.now()`.
 pub fn now_ms() -> f64 {
     let performance = window().and_then(|window| window.performance());
     performance.map_or(0.0, |performance| performance.now())
@@ -99,14 +102,15 @@ pub fn query() -> String {
     search.trim_start_matches('?').to_owned()
 }
 
-/// Puts another query into the address, without going anywhere.
+/// Replaces the URL's query without navigating.
 pub fn set_query(query: &str) {
     let Some(window) = window() else { return };
     let hash = window.location().hash().unwrap_or_default();
     set_address(&format!("?{query}{hash}"), false);
 }
 
-/// Puts another fragment into the address, as a step in the browser's history or not.
+/// Sets the URL's fragment. Pushes a new history entry if `push` is set, and otherwise replaces the
+/// current one.
 pub fn set_fragment(fragment: &str, is_step: bool) {
     set_address(&["#", fragment].concat(), is_step);
 }
@@ -115,7 +119,7 @@ fn set_address(address: &str, is_step: bool) {
     let Some(Ok(history)) = window().map(|window| window.history()) else {
         return;
     };
-    // A browser that refuses keeps the address that it has.
+    // If the browser rejects the update, the URL simply stays as it is.
     let _ = if is_step {
         history.push_state_with_url(&JsValue::NULL, "", Some(address))
     } else {
@@ -123,14 +127,14 @@ fn set_address(address: &str, is_step: bool) {
     };
 }
 
-/// The codes of the languages that the reader prefers, the best first.
+/// Returns the user's preferred language codes, most preferred first.
 pub fn preferred_languages() -> Vec<String> {
     let languages = window().map(|window| window.navigator().languages());
     let codes = languages.iter().flat_map(Array::iter);
     codes.filter_map(|code| code.as_string()).collect()
 }
 
-/// Which language the document is in, and what it is called in it.
+/// Sets the document's `lang` attribute and title.
 pub fn set_language(code: &str, title: &str) {
     if let Some(document) = document() {
         document.set_title(title);
@@ -171,28 +175,27 @@ fn media(query: &str) -> Option<web_sys::MediaQueryList> {
     window()?.match_media(query).ok().flatten()
 }
 
-/// Whether the reader asked for less motion.
+/// Returns whether the user prefers reduced motion.
 pub fn prefers_reduced_motion() -> bool {
     media("(prefers-reduced-motion: reduce)").is_some_and(|query| query.matches())
 }
 
-/// Whether the page is touched, and not pointed at.
+/// Returns whether the primary pointer is coarse, as on a touchscreen.
 pub fn is_touched() -> bool {
     media("(pointer: coarse)").is_some_and(|query| query.matches())
 }
 
-/// Whether the page is as narrow as a telephone: panels are sheets then.
+/// Returns whether the viewport is phone-sized, so that panels are shown as bottom sheets.
 pub fn is_narrow() -> bool {
     media("(max-width: 560px)").is_some_and(|query| query.matches())
 }
 
-/// Whether the parts of the page stand below each other: what is selected is a sheet
-/// then.
+/// Returns whether the single-column layout is active, which shows the selection in a bottom sheet.
 pub fn is_one_column() -> bool {
     media("(max-width: 1000px)").is_some_and(|query| query.matches())
 }
 
-/// Scrolls as little as it takes to see this element.
+/// Scrolls the first element that matches `selector` into view, by the smallest possible distance.
 pub fn scroll_into_view(selector: &str) {
     let element = document().and_then(|document| document.query_selector(selector).ok()?);
     let options = web_sys::ScrollIntoViewOptions::new();
@@ -202,12 +205,12 @@ pub fn scroll_into_view(selector: &str) {
     }
 }
 
-/// Whether the page is hidden, as in another tab.
+/// Returns whether the page is hidden, for example in a background tab.
 pub fn is_hidden() -> bool {
     document().is_some_and(|document| document.hidden())
 }
 
-/// A fresh seed, short enough to read aloud.
+/// Returns a random seed below one million, short enough to read aloud.
 pub fn fresh_seed() -> u64 {
     const LARGEST: u64 = 1_000_000;
     #[cfg(target_arch = "wasm32")]
@@ -217,13 +220,13 @@ pub fn fresh_seed() -> u64 {
     bits % LARGEST
 }
 
-/// Puts text on the clipboard. Calls back with whether that worked.
+/// Copies `text` to the clipboard, and calls `done` with whether that succeeded.
 pub fn copy(text: &str, done: impl FnOnce(bool) + 'static) {
     let Some(window) = window() else {
         return done(false);
     };
     let clipboard = Reflect::get(&window.navigator(), &"clipboard".into());
-    // There is none where the page is not served securely.
+    // The Clipboard API only exists in secure contexts.
     if clipboard.is_ok_and(|clipboard| clipboard.is_undefined()) {
         return done(false);
     }
@@ -233,7 +236,7 @@ pub fn copy(text: &str, done: impl FnOnce(bool) + 'static) {
     });
 }
 
-/// The theme that the reader chose: `light`, `dark`, or nothing for the system's.
+/// Sets the theme to `light` or `dark`. `None` follows the system setting.
 pub fn set_theme(theme: Option<&str>) {
     let root = document().and_then(|document| document.document_element());
     if let Some(root) = root {
@@ -244,10 +247,10 @@ pub fn set_theme(theme: Option<&str>) {
     }
 }
 
-/// The themes, in the order in which they are offered: the system's, light, dark.
+/// Themes in cycling order. `None` follows the system setting.
 const THEMES: [Option<&str>; 3] = [None, Some("light"), Some("dark")];
 
-/// The theme after the one that is shown.
+/// Switches to the next theme: system, light, dark.
 pub fn next_theme() {
     let (now, _) = theme();
     let place = THEMES.iter().position(|theme| *theme == now.as_deref());
@@ -255,17 +258,17 @@ pub fn next_theme() {
     set_theme(THEMES[next]);
 }
 
-/// Tells the guard, which lives outside this instance, that it is no more.
+/// Reports a panic to the crash guard, a script that outlives this WebAssembly instance.
 pub fn report_panic(info: &PanicHookInfo<'_>) {
     call_guard("panicked", &info.to_string());
 }
 
-/// Tells the guard which link brings back what the reader sees.
+/// Gives the crash guard a link that restores the current state after a panic.
 pub fn keep_link(link: &str) {
     call_guard("keep", link);
 }
 
-/// Tells the guard what to say when this instance is no more.
+/// Gives the crash guard the localized strings to display after a panic.
 pub fn teach_guard(words: &[&str]) {
     call_guard("teach", &words.join("\n"));
 }
@@ -281,15 +284,18 @@ fn call_guard(method: &str, text: &str) {
     }
 }
 
-/// Calls a closure before the next frame is drawn, as often as it is asked to.
-/// One closure for the whole life; nothing is called when nothing is asked for.
+/// A reusable `requestAnimationFrame` callback.
+///
+/// The closure is allocated once and runs at most once per request. Dropping the value cancels a
+/// pending request.
 pub struct Frames {
     closure: Closure<dyn FnMut(f64)>,
     pending: Rc<Cell<Option<i32>>>,
 }
 
 impl Frames {
-    /// `draw` gets the frame's time in milliseconds.
+    /// Creates the callback without scheduling it. `draw` receives the frame's timestamp in
+    /// milliseconds.
     pub fn new(draw: impl Fn(f64) + 'static) -> Frames {
         let pending = Rc::new(Cell::new(None));
         let taken = Rc::clone(&pending);
@@ -302,7 +308,7 @@ impl Frames {
         }
     }
 
-    /// Asks for one call before the next frame.
+    /// Schedules one call before the next repaint, unless one is already pending.
     pub fn request(&self) {
         if self.pending.get().is_some() {
             return;
@@ -314,7 +320,7 @@ impl Frames {
         }
     }
 
-    /// Takes the request back.
+    /// Cancels the pending request, if any.
     pub fn cancel(&self) {
         if let (Some(window), Some(id)) = (window(), self.pending.take()) {
             let _ = window.cancel_animation_frame(id);
@@ -328,17 +334,17 @@ impl Drop for Frames {
     }
 }
 
-/// Watches whether an element is in view.
+/// Guard for an `IntersectionObserver` that reports whether an element is in the viewport.
 pub struct InView {
     observer: IntersectionObserver,
     _closure: Closure<dyn FnMut(Array)>,
 }
 
 impl InView {
-    /// Calls back at once and whenever it changes.
+    /// Calls `changed` with the element's initial visibility, and again on every change.
     pub fn watch(element: &Element, changed: impl Fn(bool) + 'static) -> Option<InView> {
         let closure = Closure::new(move |entries: Array| {
-            // Several may have queued up; only the last one is true now.
+            // Several entries may be queued. Only the last one is current.
             let last: JsValue = entries.get(entries.length().saturating_sub(1));
             if let Ok(entry) = last.dyn_into::<IntersectionObserverEntry>() {
                 changed(entry.is_intersecting());
@@ -359,15 +365,15 @@ impl Drop for InView {
     }
 }
 
-/// Watches how large an element is.
+/// Guard for a `ResizeObserver` that reports the size of an element.
 pub struct Resized {
     observer: ResizeObserver,
     _closure: Closure<dyn FnMut(Array)>,
 }
 
 impl Resized {
-    /// Calls back at once and whenever it changes, with the width and height
-    /// in CSS pixels.
+    /// Calls `changed` with the element's initial width and height in CSS pixels, and again on
+    /// every change.
     pub fn watch(element: &Element, changed: impl Fn(f64, f64) + 'static) -> Option<Resized> {
         let closure = Closure::new(move |entries: Array| {
             let last: JsValue = entries.get(entries.length().saturating_sub(1));
@@ -391,14 +397,16 @@ impl Drop for Resized {
     }
 }
 
-/// Device pixels per CSS pixel.
+/// Returns the number of device pixels per CSS pixel, clamped to between 1 and 4.
 pub fn pixel_ratio() -> f64 {
     window()
         .map_or(1.0, |window| window.device_pixel_ratio())
         .clamp(1.0, 4.0)
 }
 
-/// What names the theme now; another value means other colours.
+/// Returns the explicitly selected theme, if any, and whether the system prefers dark mode.
+///
+/// Colours only change when this pair does, so it can serve as a cache key.
 pub fn theme() -> (Option<String>, bool) {
     let root = document().and_then(|document| document.document_element());
     let chosen = root.and_then(|root| root.get_attribute("data-theme"));
@@ -408,13 +416,13 @@ pub fn theme() -> (Option<String>, bool) {
     )
 }
 
-/// Calls back when the system's theme changes.
+/// Calls `changed` when the system switches between light and dark mode.
 pub fn on_system_theme(changed: impl Fn() + 'static) -> Option<Listener> {
     let query = media("(prefers-color-scheme: dark)")?;
     Some(Listener::new(&query, "change", move |_| changed()))
 }
 
-/// The values of these custom properties at an element.
+/// Returns the computed values of these CSS custom properties on `element`.
 pub fn custom_properties(element: &Element, names: &[&str]) -> Vec<String> {
     let style = window().and_then(|window| window.get_computed_style(element).ok().flatten());
     let value = |name: &&str| {
@@ -426,7 +434,7 @@ pub fn custom_properties(element: &Element, names: &[&str]) -> Vec<String> {
     names.iter().map(value).collect()
 }
 
-/// Hands a text to the reader as a file.
+/// Downloads `text` as a file with the given name and MIME type.
 pub fn save_text(name: &str, kind: &str, text: &str) {
     let options = BlobPropertyBag::new();
     options.set_type(kind);
@@ -436,7 +444,7 @@ pub fn save_text(name: &str, kind: &str, text: &str) {
     }
 }
 
-/// Hands a picture to the reader as a file.
+/// Downloads the contents of a canvas as a PNG file.
 pub fn save_picture(name: &'static str, canvas: &HtmlCanvasElement) {
     let done = Closure::once_into_js(move |blob: JsValue| {
         if let Ok(blob) = blob.dyn_into::<Blob>() {
@@ -456,18 +464,18 @@ fn save(name: &str, blob: &Blob) {
         let _ = link.set_attribute("download", name);
         link.click();
     }
-    // The download has begun; the browser keeps what it needs.
+    // The download has started, and the browser holds its own reference to the blob.
     let _ = Url::revoke_object_url(&url);
 }
 
-/// A part of a file.
+/// Reads the byte range `from..to` of a file. Returns `None` if the read fails.
 pub async fn bytes_of(file: &web_sys::File, from: u64, to: u64) -> Option<Vec<u8>> {
     let part = file.slice_with_f64_and_f64(from as f64, to as f64).ok()?;
     let bytes = wasm_bindgen_futures::JsFuture::from(part.array_buffer());
     Some(js_sys::Uint8Array::new(&bytes.await.ok()?).to_vec())
 }
 
-/// Types text into the field that has the focus. Says whether that worked.
+/// Inserts text into the focused field as if it were typed. Returns whether that succeeded.
 pub fn insert_text(text: &str) -> bool {
     let document = document().and_then(|document| document.dyn_into::<HtmlDocument>().ok());
     let typed = document

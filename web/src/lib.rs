@@ -26,7 +26,7 @@ use player::Player;
 use raftworks_view::page::{Page, Room};
 use raftworks_view::{link, words};
 
-/// Starts the page in the element `#app` of the document.
+/// Starts the application in the document's `#app` element. Does nothing if there is none.
 pub fn start() {
     yew::set_custom_panic_hook(Box::new(browser::report_panic));
     let Some(root) = browser::document().and_then(|document| document.get_element_by_id("app"))
@@ -44,7 +44,7 @@ pub fn start() {
             Ok(page) => page,
             Err(reason) => return browser::refuse(&root, &reason),
         };
-        // The reader has seen the beginning: it stood there before the program did.
+        // Resume from the point that the placeholder animation has reached.
         if let Some(seen_ms) = browser::film_ms().filter(|_| player.head().playing) {
             player.catch_up(seen_ms);
         }
@@ -55,14 +55,16 @@ pub fn start() {
     });
 }
 
-/// Mounts the page into an element.
+/// Mounts the application in `root`.
 pub fn mount(root: web_sys::Element, player: Player, page: Page) -> yew::AppHandle<App> {
     let props = AppProps { player, page };
     yew::Renderer::<App>::with_root_and_props(root, props).render()
 }
 
-/// Opens what the address asks for, or what a newcomer should see, and says what the page shows
-/// then. An embed that cannot show what its author wants shows nothing else instead.
+/// Opens the run in the URL, or else the tutorial, and returns the initial UI state.
+///
+/// An embed with invalid settings returns an error message instead of falling back to other
+/// content.
 async fn open_first(mode: Mode, player: &Player) -> Result<Page, String> {
     let in_room = |room| Page {
         room,

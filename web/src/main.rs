@@ -1,4 +1,4 @@
-//! The page's entry point.
+//! Entry point of the WebAssembly module.
 
 fn main() {
     raftworks_web::start();

@@ -1,10 +1,9 @@
-//! The player: the run that is shown, the playhead, the speed and the one frame
-//! loop.
+//! The player: owns the current run, the playhead, the playback speed and the frame loop.
 //!
-//! The cluster lives here, outside Yew. Views are told when something discrete
-//! changed, by revision; what moves between two events is written straight to
-//! the elements by those who asked for frames. The loop stops when nothing would
-//! move.
+//! The simulation lives here, outside Yew, and views observe it in two ways. [`Player::on_change`]
+//! reports discrete changes, such as a new event, after which components re-render.
+//! [`Player::on_frame`] drives continuous motion between events, which subscribers write directly
+//! to the DOM. The frame loop stops when there is nothing left to update.
 
 pub mod branches;
 mod clip;
@@ -37,23 +36,24 @@ use raftworks_view::tree::{SavedRun, Tree};
 pub(crate) use replay::SLICE_MS;
 pub use search::SearchView;
 
-/// How long a drag may simulate at a time, in milliseconds.
+/// Time budget for simulating during one scrub movement, in milliseconds.
 const SCRUB_BUDGET_MS: f64 = 10.0;
 
-/// A run of this length is asked to stop: memory is not endless.
+/// Number of events at which playback stops, to bound memory use.
 const MAX_EVENTS: u64 = 5_000_000;
 
-/// How soon a view wants to hear of changes while time passes.
+/// Rate at which a view is notified of changes during playback.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Pace {
-    /// With the next frame.
+    /// On every frame that has a change.
     Frame,
-    /// A few times a second, and at once when time stands still.
+    /// A few times a second during playback, and on the next frame while paused.
     Calm,
 }
 
 type FrameSink = Rc<dyn Fn(&Run, u64)>;
-/// Worded when it is read: the language may have changed.
+/// A message for the user. It is a closure so that it can be localized again if the language
+/// changes.
 pub type Notice = Box<dyn Fn() -> String>;
 
 struct Changes {
@@ -62,25 +62,25 @@ struct Changes {
     callback: Callback<u64>,
 }
 
-/// Everything that the player is.
+/// State shared by all clones of a [`Player`].
 struct Inner {
     run: RefCell<Run>,
     source: RefCell<Source>,
     tree: RefCell<Tree<SavedRun>>,
-    /// What was undone, the latest last.
+    /// Redo stack, with the most recently undone action last.
     undone: RefCell<Vec<RunAction>>,
     time_us: Cell<f64>,
     playing: Cell<bool>,
     pace: Cell<raftworks_view::pace::Pace>,
     reading: reading::Reading,
-    /// The page is shown and in view.
+    /// Whether the page is visible and the player is in the viewport.
     awake: Cell<bool>,
     in_view: Cell<bool>,
     started: Cell<bool>,
     revision: Cell<u64>,
     changed: Cell<bool>,
     calm_due: Cell<bool>,
-    /// Calm listeners that have not been told yet, by subscription.
+    /// Subscription IDs of the throttled listeners that have yet to be notified.
     calm_queue: RefCell<VecDeque<u64>>,
     last_calm_ms: Cell<f64>,
     last_frame_ms: Cell<Option<f64>>,
@@ -98,20 +98,20 @@ struct Inner {
     cues: RefCell<cues::Cues>,
     questions: questions::Questions,
     search: search::Search,
-    /// Another number means that events are other ones than they were.
+    /// Incremented whenever the event history is replaced or rewritten.
     generation: Cell<u64>,
     frames: RefCell<Option<Frames>>,
     guards: RefCell<Vec<Guard>>,
 }
 
-/// What the player holds of the browser until it is dropped.
+/// A browser subscription that lasts as long as the player.
 #[expect(dead_code, reason = "held for what dropping it ends")]
 enum Guard {
     Listener(Listener),
     InView(InView),
 }
 
-/// A handle on the player; clones are the same player.
+/// Shared handle to the player. Clones refer to the same state and compare equal.
 #[derive(Clone)]
 pub struct Player(Rc<Inner>);
 
@@ -121,7 +121,7 @@ impl PartialEq for Player {
     }
 }
 
-/// Ends a subscription when dropped.
+/// Guard that unsubscribes its listener when dropped.
 pub struct Subscription {
     id: u64,
     player: Weak<Inner>,
@@ -143,8 +143,9 @@ impl Default for Player {
 }
 
 impl Player {
-    /// A paused player of an undisturbed cluster. Nothing is asked of the
-    /// browser before [`Player::start`].
+    /// Creates a paused player with the default scenario.
+    ///
+    /// The frame loop and its browser listeners are not set up until [`Player::start`].
     pub fn new() -> Player {
         let scenario = Arc::new(Scenario::default());
         let run = Run::new(Arc::clone(&scenario), scenario.seed).with_outline();
@@ -185,7 +186,7 @@ impl Player {
         }))
     }
 
-    /// Starts the frame loop, and watches whether anybody can see the page.
+    /// Starts the frame loop, which is suspended while the page is hidden or scrolled out of view.
     pub fn start(&self) {
         self.0.started.set(true);
         let weak = Rc::downgrade(&self.0);
@@ -219,12 +220,14 @@ impl Player {
         self.look_whether_awake();
     }
 
-    /// Looks at the run and the playhead. Do not change the player meanwhile.
+    /// Calls `f` with the current run and playhead.
+    ///
+    /// The run is borrowed during the call, so modifying it from `f` panics.
     pub fn with<R>(&self, look: impl FnOnce(&Run, Playhead) -> R) -> R {
         look(&self.0.run.borrow(), self.head())
     }
 
-    /// Where the player is.
+    /// Returns the playhead: simulated time, play state and speed.
     pub fn head(&self) -> Playhead {
         Playhead {
             time_us: self.0.time_us.get() as u64,
@@ -233,7 +236,7 @@ impl Player {
         }
     }
 
-    /// Calls back with a revision number when something discrete changed.
+    /// Subscribes to discrete changes. The callback receives a revision number.
     #[must_use]
     pub fn on_change(&self, pace: Pace, callback: Callback<u64>) -> Subscription {
         let subscription = self.subscription();
@@ -245,8 +248,8 @@ impl Player {
         subscription
     }
 
-    /// Calls `sink` with the run and the time, for each frame in which
-    /// something moves, and once after each change.
+    /// Subscribes to frames. `sink` receives the run and the simulated time in microseconds, on
+    /// every frame during playback and once after each change.
     #[must_use]
     pub fn on_frame(&self, sink: FrameSink) -> Subscription {
         let subscription = self.subscription();
@@ -255,8 +258,9 @@ impl Player {
         subscription
     }
 
-    /// Changes whenever events are other ones than they were: what was made of them
-    /// has to be made anew.
+    /// Returns a counter that changes whenever the event history is replaced or rewritten.
+    ///
+    /// Caches of data derived from events use it for invalidation.
     pub fn generation(&self) -> u64 {
         self.0.generation.get()
     }
@@ -274,33 +278,35 @@ impl Player {
         }
     }
 
-    /// Script time of the latest frames, rendering included, in milliseconds.
+    /// Returns the script time of recent frames, including rendering, in milliseconds.
     pub fn frames(&self) -> Vec<f64> {
         self.0.script_ms.borrow().iter().copied().collect()
     }
 
-    /// What the reader should be told, in the language that is spoken now: a link or
-    /// text that was refused.
+    /// Returns the current notice, such as the reason why a link was rejected, in the current
+    /// language.
     pub fn notice(&self) -> Option<String> {
         self.0.notice.borrow().as_ref().map(|notice| notice())
     }
 
-    /// Tells the reader something, until it is taken back or something else is opened.
+    /// Shows a notice until it is dismissed or another run is opened.
     pub fn notify(&self, notice: impl Fn() -> String + 'static) {
         *self.0.notice.borrow_mut() = Some(Box::new(notice));
         self.touch();
     }
 
-    /// Takes back what the reader was told.
+    /// Dismisses the current notice.
     pub fn dismiss(&self) {
         *self.0.notice.borrow_mut() = None;
         self.touch();
     }
 }
 
-/// Time.
+/// Playback and seeking.
 impl Player {
-    /// Lets time pass, or stops it.
+    /// Starts or pauses playback.
+    ///
+    /// Playing at the end of a clip restarts it. An aborted run stays paused.
     pub fn set_playing(&self, playing: bool) {
         if playing && !self.0.playing.get() && self.is_at_end() {
             self.start_over();
@@ -311,18 +317,20 @@ impl Player {
         self.touch();
     }
 
-    /// Lets time pass.
+    /// Starts playback.
     pub fn play(&self) {
         self.set_playing(true);
     }
 
-    /// Stops time.
+    /// Pauses playback.
     pub fn pause(&self) {
         self.set_playing(false);
     }
 
-    /// Starts or stops time. Whoever starts it where it waits for them wants to be shown what
-    /// they are invited to do.
+    /// Toggles playback.
+    ///
+    /// If the scenario is waiting for the user to perform an action, resuming lets the scenario
+    /// perform it instead.
     pub fn toggle(&self) {
         if !self.0.playing.get()
             && !self.is_at_end()
@@ -333,33 +341,33 @@ impl Player {
         self.set_playing(!self.0.playing.get());
     }
 
-    /// Sets the speed, within its bounds.
+    /// Sets a fixed speed in simulated seconds per real second, clamped to the supported range.
     pub fn set_speed(&self, speed: f64) {
         self.set_pace(raftworks_view::pace::Pace::Fixed(pace::clamp_speed(speed)));
     }
 
-    /// Goes to the moment after the next event.
+    /// Pauses and steps forward by one event.
     pub fn step_forward(&self) {
         self.0.playing.set(false);
         self.0.run.borrow_mut().step_forward();
         self.follow_run();
     }
 
-    /// Goes to the moment before the last event.
+    /// Pauses and steps back by one event.
     pub fn step_back(&self) {
         self.0.playing.set(false);
         let moment = self.0.run.borrow().moment();
         self.seek(moment.saturating_sub(1));
     }
 
-    /// Goes to the moment after this many events.
+    /// Seeks to the state after `moment` events.
     pub fn seek(&self, moment: u64) {
         self.0.run.borrow_mut().seek(moment.min(MAX_EVENTS));
         self.read_anew();
         self.follow_run();
     }
 
-    /// Goes to this time, and to the last moment before it.
+    /// Seeks to a simulated time, clamped to the clip, applying all events up to that time.
     pub fn seek_time(&self, time_us: u64) {
         let clip = self.clip();
         if clip.start_us > 0 && time_us <= clip.start_us {
@@ -372,8 +380,10 @@ impl Player {
         self.touch();
     }
 
-    /// Goes to this time as far as one frame's work leads: a drag beyond what was simulated
-    /// simulates on, and the page stays fluent.
+    /// Seeks towards a simulated time within one frame's time budget.
+    ///
+    /// Dragging past the simulated part of the run extends it gradually instead of blocking the
+    /// page.
     pub fn scrub_to(&self, time_us: u64) {
         let mut run = self.0.run.borrow_mut();
         if time_us <= run.frontier_time().0 {
@@ -397,18 +407,18 @@ impl Player {
         self.touch();
     }
 
-    /// Goes to the beginning.
+    /// Seeks to the start of the run.
     pub fn first(&self) {
         self.seek(0);
     }
 
-    /// Goes to the last moment that was simulated.
+    /// Seeks to just after the last simulated event.
     pub fn live(&self) {
         let frontier = self.0.run.borrow().frontier();
         self.seek(frontier);
     }
 
-    /// The playhead stands at the run's last event.
+    /// Moves the playhead to the run's current time.
     fn follow_run(&self) {
         let now = self.0.run.borrow().world().now();
         self.0.time_us.set(now.0 as f64);

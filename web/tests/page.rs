@@ -16,7 +16,7 @@ use web_sys::Element;
 
 wasm_bindgen_test_configure!(run_in_browser);
 
-/// The whole page with a scenario, at rest.
+/// Mounts the playground with a paused scenario, and waits for the first render.
 async fn page(player: &Player) -> (Element, yew::AppHandle<app::App>) {
     let document = browser::document().expect("a document");
     let root = document.create_element("div").expect("an element");
@@ -33,7 +33,7 @@ async fn page(player: &Player) -> (Element, yew::AppHandle<app::App>) {
     (root, handle)
 }
 
-/// Waits for what was changed to be drawn, and for what follows from it.
+/// Waits three frames, so that pending changes and their follow-up renders are drawn.
 async fn frames() {
     for _ in 0..3 {
         let frame = Promise::new(&mut |done, _| {
@@ -44,7 +44,7 @@ async fn frames() {
     }
 }
 
-/// What a script says, as JSON.
+/// Evaluates JavaScript and returns the result as JSON.
 fn says(script: &str) -> String {
     let value = eval(script).expect("a script that runs");
     JSON::stringify(&value).expect("a value").into()

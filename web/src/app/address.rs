@@ -1,4 +1,4 @@
-//! The address follows what is shown, so that reload, back and forward return to it.
+//! Keeps the URL fragment in sync with the UI, so that reload, Back and Forward restore it.
 
 use std::cell::RefCell;
 use std::mem::{Discriminant, discriminant};
@@ -19,31 +19,35 @@ use crate::player::{Notice, Pace, Player};
 use crate::rooms::learn;
 use crate::ui::Ui;
 
-/// How soon after a change the address follows, in milliseconds: browsers refuse more than
-/// some hundred changes a minute. What a reader begins with is known at once: whoever is quick
-/// comes back to it, too.
+/// Delay between a change and the URL update, in milliseconds.
+///
+/// Browsers reject more than a few hundred history updates a minute. The first update is not
+/// delayed, so that Back returns to the initial state even if the user acts immediately.
 const AFTER_MS: u32 = 700;
 
-/// What makes a step in the browser's history: another run, another action, another room,
-/// another question there.
+/// The state whose change creates a history entry: run generation, number of actions, tab, kind of
+/// lab query, and selected attack and protection.
 type Step = (u64, usize, Room, Discriminant<Asked>, Tested);
 
-/// The last step that the address knows, and what it says.
+/// The history key and fragment most recently written to the URL.
 #[derive(Default)]
 struct Written {
     step: Option<Step>,
     fragment: String,
 }
 
-/// The room that the address asks for, and what it asks there, if that is yet to be read.
+/// Returns the tab that a fragment names, and a state change that queues its lab query, if any, for
+/// parsing.
 pub(crate) fn place_in(fragment: &str) -> (Room, Change) {
     let room = link::room(fragment, &LAB_ROOMS).unwrap_or(Room::Explore);
     let lab_query = room.is_in(Room::Labs).then(|| fragment.into());
     (room, Change::Follow(lab_query))
 }
 
-/// Opens what the address says, or tells what is wrong with it. A room alone is entered with the
-/// cluster that is there, or with the one that newcomers see.
+/// Opens the run that a fragment describes, or returns a notice that explains why it is invalid.
+///
+/// A fragment that names only a tab keeps the current run, or opens the tutorial if nothing has
+/// been simulated yet.
 pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
     if !link::names_room_alone(fragment, &LAB_ROOMS) {
         player.open_fragment(fragment)?;
@@ -58,7 +62,8 @@ pub(crate) fn open(player: &Player, fragment: &str) -> Result<(), Notice> {
     Ok(())
 }
 
-/// Keeps the address up to date, and follows it when the reader goes back or forward.
+/// Updates the URL when the state changes, and updates the state when the user navigates back or
+/// forward.
 #[hook]
 pub(crate) fn use_address(ui: &Ui) {
     let written = use_mut_ref(Written::default);
@@ -81,7 +86,7 @@ pub(crate) fn use_address(ui: &Ui) {
                 if fragment.is_empty() || fragment == written.borrow().fragment {
                     return;
                 }
-                // Whoever goes back wants to be able to go forward again.
+                // Make the next update replace this history entry. Pushing one would break Forward.
                 *written.borrow_mut() = Written::default();
                 turns.borrow().cancel();
                 match open(&player, &fragment) {
@@ -97,7 +102,7 @@ pub(crate) fn use_address(ui: &Ui) {
                     Err(refused) => player.notify(refused),
                 }
             };
-            // An address has no room for other branches, or for what was undone.
+            // The URL cannot hold other branches or the redo stack, so save them for a reload.
             let left = move |_: &web_sys::Event| {
                 browser::store_for_session(BRANCHES, kept.save_branches().as_deref());
                 browser::store_for_session(UNDONE, kept.save_undone().as_deref());
@@ -129,7 +134,7 @@ pub(crate) fn use_address(ui: &Ui) {
     });
 }
 
-/// Where the reader is.
+/// The UI state that is encoded in the URL.
 #[derive(Default)]
 struct Place {
     page: Rc<Page>,
@@ -137,8 +142,8 @@ struct Place {
 }
 
 fn write(player: &Player, Place { page, lab_query }: &Place, written: &Rc<RefCell<Written>>) {
-    // The room reads first what the address asks.
-    // And the URL must keep naming the target of a replay.
+    // Do not overwrite the URL before the lab has parsed its query, or while a replay is still
+    // heading for the position that it names.
     if page.followed.is_some() || player.replay_progress().is_some() {
         return;
     }

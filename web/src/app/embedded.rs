@@ -17,7 +17,7 @@ use crate::ui::transport::Transport;
 use crate::ui::words::Words;
 use crate::ui::{Ui, use_view};
 
-/// Properties of [`Embedded`].
+/// Properties of [`EmbeddedPlayer`].
 #[derive(PartialEq, Properties)]
 pub(super) struct EmbeddedProps {
     pub(super) ui: Ui,

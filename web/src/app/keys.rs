@@ -1,5 +1,8 @@
-//! The keyboard: one listener for the whole page, silent while somebody types. Keys are
-//! those of the commands, first of what is selected.
+//! Global keyboard shortcuts.
+//!
+//! One `keydown` listener serves the whole page and ignores keys that the focused control handles
+//! itself. Shortcuts come from the command table; commands for the current selection take
+//! precedence.
 
 use std::rc::Rc;
 
@@ -14,11 +17,12 @@ use yew::prelude::*;
 use crate::browser::{self, Listener};
 use crate::ui::Ui;
 
-/// Things in the picture that no Tab leads to: there are too many of them.
+/// Selectors for messages and links. There are too many of these for the Tab order, so they have
+/// their own shortcuts.
 const MESSAGES: &str = ".cluster .message";
 const LINKS: &str = ".cluster .link";
 
-/// Listens to the keyboard while the page is there.
+/// Installs the keyboard listener for the lifetime of the component.
 #[hook]
 pub(crate) fn use_keys(ui: &Ui) {
     let latest = use_mut_ref(|| ui.clone());
@@ -40,7 +44,7 @@ pub(crate) fn use_keys(ui: &Ui) {
     });
 }
 
-/// Does what a key asks for. Says whether it did: everything else is the browser's.
+/// Handles a key press. Returns `false` to leave the key to the browser.
 fn press(ui: &Ui, event: &KeyboardEvent) -> bool {
     let control = event.ctrl_key() || event.meta_key();
     let key = event.key();
@@ -60,7 +64,7 @@ fn press(ui: &Ui, event: &KeyboardEvent) -> bool {
         return false;
     }
     if (ui.page.dialog.is_some() || browser::awaits_field()) && key != "Escape" {
-        // It is on its way, and begins with what was typed meanwhile.
+        // The dialog is still loading. Buffer the key for its input field.
         return !control && browser::type_ahead(&key);
     }
     let name = if control && matches!(key.as_str(), "z" | "Z") {
@@ -106,7 +110,8 @@ fn press(ui: &Ui, event: &KeyboardEvent) -> bool {
     }
 }
 
-/// Does the one thing that a chapter asks for, where there is no choice.
+/// Performs the action that the current chapter asks for, unless there are several possible
+/// targets. Returns whether it did.
 fn do_what_is_asked(ui: &Ui) -> bool {
     let asked = ui.player.with(|run, _| run.world().invitation());
     let asked = asked.filter(|_| ui.page.room == Room::Learn);
@@ -121,7 +126,7 @@ fn do_what_is_asked(ui: &Ui) -> bool {
     })
 }
 
-/// A key as the commands call it.
+/// Converts a `KeyboardEvent.key` value to the shortcut name used in the command table.
 fn name_of(key: &str, shift: bool) -> String {
     let name = match key {
         " " => "Space",
@@ -143,7 +148,7 @@ fn name_of(key: &str, shift: bool) -> String {
     }
 }
 
-/// Whether a field has the focus that uses this key itself.
+/// Returns whether the focused element handles this key itself.
 fn is_typing(event: &KeyboardEvent) -> bool {
     let target = event
         .target()
@@ -151,8 +156,7 @@ fn is_typing(event: &KeyboardEvent) -> bool {
     let Some(element) = target else {
         return false;
     };
-    // What is typed into an open dialog is its own. Some browsers leave the focus in a
-    // closed one for a moment.
+    // An open dialog handles all keys. Some browsers briefly leave the focus in a closed one.
     if let Some(dialog) = element.closest("dialog").ok().flatten() {
         return dialog.has_attribute("open");
     }
@@ -163,7 +167,7 @@ fn is_typing(event: &KeyboardEvent) -> bool {
         }
         "input" if element.get_attribute("type").as_deref() == Some("checkbox") => key == " ",
         "input" | "textarea" | "select" => true,
-        // A button that has the focus is pressed by these.
+        // These keys activate the focused element.
         "button" | "summary" | "a" => matches!(key.as_str(), " " | "Enter"),
         _ => false,
     }

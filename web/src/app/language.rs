@@ -1,6 +1,8 @@
-//! Which language the page speaks: the one that the address asks for, or else the
-//! first of the browser's that there is. A choice is kept in the address and nowhere
-//! else, so that links carry it and embeds store nothing.
+//! Selects and loads the UI language.
+//!
+//! The language comes from the URL's query, or else is the first supported one among the browser's
+//! preferences. The user's choice is stored only in the URL, so that links carry it and embeds need
+//! no storage.
 
 use form_urlencoded::{Serializer, parse};
 
@@ -11,13 +13,13 @@ use raftworks_view::i18n::{self, Language};
 use raftworks_view::link::{LANGUAGE, language as asked_for};
 use raftworks_view::t;
 
-/// The language to begin with: of the address, or of what the browser prefers.
+/// Returns the language in the query, else the first supported one in `preferred`, else English.
 pub(crate) fn first(query: &str, preferred: &[String]) -> Language {
     let of_browser = || preferred.iter().find_map(|code| Language::from_tag(code));
     asked_for(query).or_else(of_browser).unwrap_or_default()
 }
 
-/// A query that asks for a language, and else what it asked for before.
+/// Returns `query` with its language parameter set to `language`.
 pub(crate) fn query_with(query: &str, language: Language) -> String {
     let mut pairs = Serializer::new(String::new());
     pairs.extend_pairs(parse(query.as_bytes()).filter(|(name, _)| name != LANGUAGE));
@@ -57,7 +59,8 @@ async fn switch(mode: Mode, player: &Player, language: Language) {
     player.say_anew();
 }
 
-/// Tells the document, and the guard, which outlives this instance.
+/// Updates the document's language and title, and the strings of the crash guard, which outlives
+/// this WebAssembly instance.
 fn announce(mode: Mode) {
     let title = match mode {
         Mode::Page => t!("page-document"),

@@ -1,4 +1,4 @@
-//! Where the keyboard is, and what it is moved to.
+//! Keyboard focus management, and a type-ahead buffer for input fields that are still loading.
 
 use std::cell::RefCell;
 
@@ -7,27 +7,27 @@ use web_sys::{Element, HtmlElement, HtmlInputElement};
 
 use super::document;
 
-/// Gives an element the focus. Those of a drawing can have it, too.
+/// Focuses an HTML or SVG element.
 pub fn focus(element: &Element) {
     let _ = element.unchecked_ref::<HtmlElement>().focus();
 }
 
 thread_local! {
-    /// What was typed for a field that was asked for and is not there yet.
+    /// Characters typed for an input field that has not been rendered yet.
     static TYPED: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
-/// From now on, letters are for a field that was asked for.
+/// Starts buffering typed characters for an input field that is about to appear.
 pub fn await_field() {
     TYPED.set(Some(String::new()));
 }
 
-/// Whether a field was asked for that is not there yet.
+/// Returns whether typed characters are being buffered.
 pub fn awaits_field() -> bool {
     TYPED.with_borrow(Option::is_some)
 }
 
-/// Keeps a letter for a field that is not there yet. Says whether it is one.
+/// Buffers `key` if it is a single character. Returns whether it was buffered.
 pub fn type_ahead(key: &str) -> bool {
     let is_letter = key.chars().count() == 1;
     if is_letter {
@@ -36,18 +36,18 @@ pub fn type_ahead(key: &str) -> bool {
     is_letter
 }
 
-/// What was typed for this field before it was there. Letters are the page's again.
+/// Returns the buffered characters and stops buffering.
 pub fn typed_ahead() -> String {
     TYPED.take().unwrap_or_default()
 }
 
-/// Whether the browser shows where the focus is: for whoever uses the keyboard.
+/// Returns whether the focused element matches `:focus-visible`, which indicates keyboard use.
 pub fn has_visible_focus() -> bool {
     let active = document().and_then(|document| document.active_element());
     active.is_some_and(|active| active.matches(":focus-visible") == Ok(true))
 }
 
-/// Takes the focus from a button of the page; one in a dialog keeps it.
+/// Removes the focus from the focused button, unless it is inside a dialog.
 pub fn let_go_of_buttons() {
     let active = document().and_then(|document| document.active_element());
     let button = active.filter(|active| matches!(active.tag_name().as_str(), "BUTTON" | "SUMMARY"));
@@ -58,8 +58,9 @@ pub fn let_go_of_buttons() {
     }
 }
 
-/// Gives the focus to the next element that this selector finds, or to the one before;
-/// to the first, or the last, when none of them has it.
+/// Focuses the next element that matches `selector`, or the previous one if `back` is set.
+///
+/// Wraps around. If no matching element has the focus, starts at the first or the last one.
 pub fn go_on(selector: &str, back: bool) {
     let Some(document) = document() else { return };
     let Ok(found) = document.query_selector_all(selector) else {
@@ -80,8 +81,9 @@ pub fn go_on(selector: &str, back: bool) {
     }
 }
 
-/// Closes the menus that are open, but for the one that has this inside. The focus goes
-/// back to where such a menu is opened.
+/// Closes all open menus except the one that contains `except`.
+///
+/// If a closed menu contained the focus, the focus moves to the button that opens it.
 pub fn close_menus(but: Option<&web_sys::Node>) {
     let Some(document) = document() else { return };
     let Ok(open) = document.query_selector_all(".menu[open]") else {
@@ -99,8 +101,10 @@ pub fn close_menus(but: Option<&web_sys::Node>) {
     }
 }
 
-/// What a field of text shall show: what is being typed into it, as long as it has the
-/// focus, whatever is drawn anew meanwhile.
+/// Returns the text to render in the input with this `id`.
+///
+/// That is its current contents while it has the focus, and `value` otherwise, so that a re-render
+/// never overwrites what the user is typing.
 pub fn unless_typed(id: &str, value: &str) -> String {
     let active = document().and_then(|document| document.active_element());
     let field = active.filter(|element| element.id() == id);
@@ -108,9 +112,9 @@ pub fn unless_typed(id: &str, value: &str) -> String {
     field.map_or_else(|| value.to_owned(), |field| field.value())
 }
 
-/// Whether something outside this element has the focus.
+/// Returns whether the focus is on something outside `element`.
 pub fn has_focus_elsewhere(element: &Element) -> bool {
-    // Inside somebody else's page, the reader is there until they come here.
+    // In an iframe, assume that the user is busy with the host page until the frame gets the focus.
     let window = super::window();
     let is_framed =
         window.is_some_and(|window| window.parent().ok().flatten().as_ref() != Some(&window));

@@ -1,44 +1,44 @@
-//! What is kept on the reader's own machine.
+//! Access to `localStorage` and `sessionStorage`. Storage errors are ignored.
 
 use super::window;
 
 fn storage() -> Option<web_sys::Storage> {
-    // A browser that keeps nothing says so with an error.
+    // The getter throws if storage is disabled.
     window()?.local_storage().ok().flatten()
 }
 
-/// The chapter that the reader has come to.
+/// Local storage key for the chapter that the user has reached.
 pub const CHAPTER: &str = "raftworks-chapter";
 
-/// Keeps a word on the reader's own machine.
+/// Writes a value to local storage.
 pub fn store(name: &str, word: &str) {
     if let Some(storage) = storage() {
         let _ = storage.set_item(name, word);
     }
 }
 
-/// Keeps it no longer.
+/// Removes a value from local storage.
 pub fn forget(name: &str) {
     if let Some(storage) = storage() {
         let _ = storage.remove_item(name);
     }
 }
 
-/// The word that was kept.
+/// Reads a value from local storage.
 pub fn load(name: &str) -> Option<String> {
     storage()?.get_item(name).ok().flatten()
 }
 
-/// The branches of the run that was played when the page was left.
+/// Session storage key for the branches of the run that was open when the page was unloaded.
 pub const BRANCHES: &str = "raftworks-branches";
-/// What could be redone in it.
+/// Session storage key for the redo stack of that run.
 pub const UNDONE: &str = "raftworks-undone";
 
 fn window_storage() -> Option<web_sys::Storage> {
     window()?.session_storage().ok().flatten()
 }
 
-/// Keeps a text until this window is closed, or keeps none.
+/// Writes a value to session storage, or removes it if `text` is `None`.
 pub fn store_for_session(name: &str, text: Option<&str>) {
     if let Some(storage) = window_storage() {
         let _ = match text {
@@ -48,7 +48,7 @@ pub fn store_for_session(name: &str, text: Option<&str>) {
     }
 }
 
-/// The text that was kept in this window.
+/// Reads a value from session storage.
 pub fn load_for_session(name: &str) -> Option<String> {
     window_storage()?.get_item(name).ok().flatten()
 }

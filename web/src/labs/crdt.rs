@@ -1,5 +1,7 @@
-//! *Labs*: do I need Raft? An application runs on a copy of the reader's cluster,
-//! and its picture shows two worlds: what the player plays, and the same without Raft.
+//! The Raft vs. CRDTs lab.
+//!
+//! An application runs on a copy of the user's cluster. The chart shows that run next to the same
+//! workload replicated without Raft.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -24,12 +26,12 @@ use crate::player::{Pace, Player};
 use crate::ui::words::{Words, headline};
 use crate::ui::{Ui, use_size, use_view};
 
-/// The room.
+/// Renders the Raft vs. CRDTs lab.
 pub(crate) fn room(ui: &Ui) -> Html {
     html! { <Worlds ..ui.clone() /> }
 }
 
-/// A run, and what came of it in both worlds.
+/// The inputs that identify a run, and its results with and without Raft.
 struct Played {
     scenario: Arc<Scenario>,
     seed: u64,
@@ -37,12 +39,12 @@ struct Played {
     outcome: Option<Rc<Outcome>>,
 }
 
-/// What was played last.
+/// Cache for the comparison of the most recent run.
 #[derive(Default)]
 struct Known(RefCell<Option<Played>>);
 
 impl Known {
-    /// Both worlds, if the run is one of the applications.
+    /// Returns the results with and without Raft, or `None` if the run has no application.
     fn outcome(&self, run: &Run) -> Option<Rc<Outcome>> {
         let mut known = self.0.borrow_mut();
         let is_same = |it: &&Played| {
@@ -64,13 +66,13 @@ impl Known {
     }
 }
 
-/// Plays an application, and keeps what was played before.
+/// Starts an application on a new branch.
 fn begin(player: &Player, app: App) {
     let own = player.with(|run, _| app.on(run.world()));
     if let Some(scenario) = own.map(Arc::new).or_else(|| app.scenario().ok()) {
         let title = scenario.in_language(i18n::language().code(), &scenario.title);
         player.play_apart((*scenario).clone(), title);
-        // Soon after that, the network is cut.
+        // Start shortly before the network partition.
         player.seek_time(scenario.until.0 / 12);
         player.set_playing(!prefers_reduced_motion());
     }
@@ -86,7 +88,7 @@ fn Worlds(ui: &Ui) -> Html {
         let player = player.clone();
         move || player.set_cues(Vec::new())
     });
-    // What a scenario says itself comes first.
+    // The scenario's own captions take precedence.
     let has_caption = use_view(player, Pace::Calm, (), |(), run, _| {
         run.world().caption().is_some()
     });
@@ -135,7 +137,7 @@ fn Worlds(ui: &Ui) -> Html {
     }
 }
 
-/// The choice of the application, and the facts under the sentence.
+/// Renders the application selector, and the results below the caption.
 fn controls(ui: &Ui, view: &WorldsView) -> (Html, Html) {
     let player = &ui.player;
     let change_to = {
@@ -183,12 +185,12 @@ fn controls(ui: &Ui, view: &WorldsView) -> (Html, Html) {
     (choice, facts)
 }
 
-/// What leads on stands out.
+/// Returns the CSS class for a primary or a secondary button.
 fn weight(leads_on: bool) -> &'static str {
     if leads_on { "pill" } else { "plain" }
 }
 
-/// The same facts of both worlds.
+/// Renders a table that compares the results with and without Raft.
 fn table(rows: &[Row]) -> Html {
     let cell =
         |fact: &Fact| html! { <td class={fact.is_bad.then_some("is-bad")}>{ &fact.text }</td> };
@@ -208,7 +210,7 @@ struct PictureProps {
     view: Rc<Option<WorldsView>>,
 }
 
-/// Both worlds, drawn as large as there is room.
+/// Chart of both runs, sized to fill its container.
 #[component]
 fn Picture(props: &PictureProps) -> Html {
     let place = use_node_ref();

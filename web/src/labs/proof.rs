@@ -1,21 +1,23 @@
-//! Real signatures, which only one laboratory needs: what computes them is a download of its
-//! own, and comes when somebody wants to see a proof.
+//! Builds proofs of equivocation from real signatures.
+//!
+//! Only the threat lab needs the signature code, so it is a separate download that starts when the
+//! user asks for a proof.
 
 use raftworks_labs::security::view::{Threat, claim, follow};
 use raftworks_sim::Protection;
 
 use crate::player::Player;
 
-/// A server that signed two messages of which one must be false.
+/// Proof that a server signed two contradictory messages.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Conviction {
     pub(crate) server: u64,
     pub(crate) said: [String; 2],
-    /// For everybody to check.
+    /// The proof in a form that anyone can verify.
     pub(crate) json: String,
 }
 
-/// Plays an attack with all messages signed, and finds the two that convict somebody.
+/// Runs an attack with signed messages, and returns the first proof of equivocation, if any.
 fn find(threat: Threat) -> Option<Conviction> {
     let scenario = threat.scenario(Protection::Signatures).ok()?;
     let (world, wire) = follow(&scenario, scenario.seed);

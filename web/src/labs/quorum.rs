@@ -1,5 +1,7 @@
-//! *Labs*: questions about the reader's own cluster. What they imagine happens in thought
-//! only, until they say so.
+//! The quorum lab, and components that all labs share.
+//!
+//! The lab answers what-if questions about the user's cluster. Hypothetical changes do not affect
+//! the run until the user applies them.
 
 use std::rc::Rc;
 
@@ -18,16 +20,16 @@ use crate::player::Pace;
 use crate::ui::words::headline;
 use crate::ui::{Ui, use_view};
 
-/// How much of the time each server may be said to be down.
+/// Selectable fractions of time for which each server is down.
 const DOWN: [f64; 5] = [0.001, 0.005, 0.01, 0.02, 0.05];
-/// The one of them that is said at first.
+/// Index of the default entry in `DOWN_FRACTIONS`.
 const FIRST: usize = 2;
-/// Among clusters up to this size the reader guesses the worst.
+/// Largest cluster size offered when the user guesses which size has the most downtime.
 const GUESSED: u64 = 5;
-/// What is kept when they did, so that it is not asked again.
+/// Local storage key that records that the user has guessed, so that the quiz is shown only once.
 const HAS_GUESSED: &str = "guessed";
 
-/// The room.
+/// Renders the quorum lab.
 pub(crate) fn room(ui: &Ui, lab: Rc<LabView>) -> Html {
     html! { <Laboratory ui={ui.clone()} {lab} /> }
 }
@@ -79,7 +81,7 @@ fn button(ui: &Ui, it: &Button, class: &'static str, disabled: bool) -> Html {
     }
 }
 
-/// The steps to other members.
+/// Renders the choice of membership change method, and the steps of the selected one.
 fn way(ui: &Ui, ways: &[(Button, bool)], steps: &[StepView]) -> Html {
     let choice = |(way, chosen): &(Button, bool)| {
         html! {
@@ -105,7 +107,7 @@ fn way(ui: &Ui, ways: &[(Button, bool)], steps: &[StepView]) -> Html {
     }
 }
 
-/// How many elect, and how many commit.
+/// Renders sliders for the election and commit quorum sizes.
 fn dials(ui: &Ui, sizes: Quorums, voters: usize) -> Html {
     let dial = |name: &'static str, value: usize, with: fn(Quorums, usize) -> Quorums| {
         let run = ui.run.clone();
@@ -136,12 +138,12 @@ fn dials(ui: &Ui, sizes: Quorums, voters: usize) -> Html {
 struct OutagesProps {
     ui: Ui,
     voters: usize,
-    /// Whether nothing is imagined.
+    /// Whether the lab shows the actual cluster, with no hypothetical change.
     is_real: bool,
 }
 
-/// How long clusters of several sizes are out of service. Who is here for the first time
-/// guesses first which one is the worst.
+/// Chart of the expected downtime by cluster size. On the first visit, the user must first guess
+/// which size is the worst.
 #[component]
 fn Outages(props: &OutagesProps) -> Html {
     let chosen = use_state(|| FIRST);

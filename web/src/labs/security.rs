@@ -1,5 +1,5 @@
-//! *Labs*: who can harm a cluster? Each attack is tried against each protection, and any of
-//! them can be played.
+//! The threat lab: runs every attack against every level of protection, and lets the user play any
+//! combination.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -23,19 +23,19 @@ use crate::player::Player;
 use crate::ui::Ui;
 use crate::ui::words::headline;
 
-/// How long the page tries attacks before it draws again, in milliseconds.
+/// Time budget for running attacks before yielding to the browser, in milliseconds.
 const TURN_MS: f64 = 10.0;
 
-/// The room.
+/// Renders the threat lab.
 pub(crate) fn room(ui: &Ui) -> Html {
     html! { <Threats ..ui.clone() /> }
 }
 
-/// What came of the attacks that were tried so far, against each protection.
+/// Results of the attacks run so far, with one trial per protection.
 type Tried = Vec<(Threat, Rc<Vec<Trial>>)>;
 
 thread_local! {
-    /// They come out alike each time, so that whoever comes back finds them.
+    /// Trials are deterministic, so their results are cached across visits.
     static TRIED: RefCell<Tried> = const { RefCell::new(Vec::new()) };
 }
 
@@ -45,7 +45,8 @@ struct Trying {
 }
 
 impl Trying {
-    /// Tries these attacks, in turns.
+    /// Runs the attacks that are not cached yet, in time slices, and publishes the results after
+    /// each slice.
     fn go_on(self: &Rc<Self>, threats: Vec<Threat>, tell: UseStateSetter<Rc<Tried>>) {
         let this = Rc::clone(self);
         self.turns.next(0, move || {
@@ -80,15 +81,15 @@ fn Threats(ui: &Ui) -> Html {
     let tried = use_state(|| Rc::new(TRIED.with_borrow(Clone::clone)));
     let trying = use_memo((), |()| Trying::default());
     let Tested { threat, protection } = tested;
-    // Nobody sees the cluster meanwhile.
+    // The cluster view is hidden in this lab.
     use_effect_with(ui.player.clone(), Player::pause);
-    // Whoever follows a link to another one sees that, too.
+    // Always list the selected attack, which a link may have chosen.
     let is_shown = |it: &Threat| *shows_all || FIRST.contains(it) || *it == threat;
     let shown: Vec<Threat> = THREATS.iter().copied().filter(is_shown).collect();
     {
         let (trying, tell) = (Rc::clone(&trying), tried.setter());
         use_effect_with(shown.clone(), move |shown| {
-            // The one that is told comes first.
+            // Run the selected attack first.
             let mut order = shown.clone();
             order.sort_by_key(|it| *it != threat);
             trying.go_on(order, tell);
@@ -101,7 +102,7 @@ fn Threats(ui: &Ui) -> Html {
         .run
         .reform(|tested: Tested| Command::Page(tested.into_change()));
     let outcome = known.and_then(|(_, trials)| trials.get(protection as usize));
-    // The button for what helps more can choose a cell that is out of sight.
+    // The button that suggests a stronger protection can select a cell that is out of view.
     let seen = use_mut_ref(|| tested);
     use_effect_with((tested, outcome.is_some()), move |(tested, is_there)| {
         if *is_there && seen.replace(*tested) != *tested {
@@ -143,7 +144,8 @@ fn Threats(ui: &Ui) -> Html {
                     </div>
                 }
                 <Notice ..ui.clone() />
-                // What stands above them moves them, so that they come with it.
+                // Render the buttons only with the text above them, which would otherwise shift
+                // them.
                 if about.is_some() {
                     <div class="do">
                         <button type="button" class="pill" data-does="play-attack" onclick={on_its_own}>{ raftworks_labs::t!("security-play") }</button>
@@ -167,7 +169,7 @@ fn Threats(ui: &Ui) -> Html {
     }
 }
 
-/// Plays it on the reader's cluster, from this moment on.
+/// Plays the attack on the user's cluster, starting at the playhead.
 fn play_here(ui: &Ui, Tested { threat, protection }: Tested) {
     let now_us = ui.player.head().time_us;
     let here = |run: &Run, _| threat.here(run, Time(now_us), protection);
@@ -177,7 +179,7 @@ fn play_here(ui: &Ui, Tested { threat, protection }: Tested) {
     }
 }
 
-/// Begins at this time, or where the attack is told. What was played before is kept.
+/// Opens `scenario` on a new branch in the Explore tab, at `time_us` or else at its first caption.
 fn play_from(ui: &Ui, scenario: &Scenario, time_us: Option<u64>) {
     let title = scenario.in_language(i18n::language().code(), &scenario.title);
     ui.player.play_apart(scenario.clone(), title);
@@ -190,9 +192,9 @@ fn play_from(ui: &Ui, scenario: &Scenario, time_us: Option<u64>) {
     ui.player.set_playing(!prefers_reduced_motion());
 }
 
-/// Attacks below each other, protections side by side.
+/// Renders the result matrix, with one row per attack and one column per protection.
 fn matrix(shown: &[Threat], tried: &Tried, tested: Tested, choose: &Callback<Tested>) -> Html {
-    // Each comes on top of those before it.
+    // Each protection includes the ones before it.
     let head = |it: Protection| {
         let plus = if it > Protection::Keys { "+ " } else { "" };
         html! { <th scope="col" title={security::words::protection_description(it)}>{ plus }{ security::words::protection_name(it) }</th> }
@@ -233,7 +235,7 @@ struct ProofProps {
     threat: Threat,
 }
 
-/// Two signed messages that cannot both be true. What computes signatures is fetched for them.
+/// Shows two contradictory signed messages. Downloads the signature code on demand.
 #[component]
 fn Proof(props: &ProofProps) -> Html {
     let found = use_state(|| None::<Conviction>);

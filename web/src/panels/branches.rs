@@ -1,5 +1,4 @@
-//! The menu of branches, which says which one is played. It is there as soon as there is a
-//! second one.
+//! Menu for switching, renaming and deleting branches of the run.
 
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -12,7 +11,7 @@ use raftworks_view::page::{Change, Projection};
 use raftworks_view::t;
 use raftworks_view::words;
 
-/// The menu.
+/// The branch menu. Renders nothing until there are at least two branches.
 #[component]
 pub(crate) fn Branches(ui: &Ui) -> Html {
     let player = &ui.player;
@@ -69,7 +68,7 @@ fn one(player: &Player, branch: &BranchView, count: usize) -> Html {
         <li key={id} class={classes!("branch", branch.current.then_some("current"), format!("depth-{}", branch.depth.min(4)))}>
             <label><span class="hidden">{ t!("branch-name") }</span>
                 <input type="text" value={browser::unless_typed(&field, &branch.name)} id={field} data-branch={id.to_string()} {onchange} maxlength="40" spellcheck="false" /></label>
-            // The button stays when its branch is played, and keeps the focus.
+            // The active branch keeps this button, so that switching does not lose the focus.
             { button(play, &format!("play-branch-{id}"), t!("branch-play-title"), act(Player::switch_branch)) }
             if !branch.current {
                 { button("✕", &format!("remove-branch-{id}"), t!("branch-forget-title"), act(Player::remove_branch)) }

@@ -1,5 +1,6 @@
-//! Puts a drawing on a canvas: each style is set once. What keeps it up to date is
-//! here, too, and how it is handled.
+//! Canvas rendering shared by the sequence and operations diagrams.
+//!
+//! Shapes are painted in batches, so that each style is set only once.
 
 use std::rc::Rc;
 
@@ -14,15 +15,15 @@ use raftworks_view::diagram::picture::{Around, Label, PAINTS, Paint, Picture, Sh
 
 const FONT: &str = "600 11px Inter, \"Segoe UI\", system-ui, sans-serif";
 
-/// What one press of a button zooms by.
+/// Zoom factor per button press.
 pub(super) const ZOOM: f64 = 1.6;
-/// What one press of a button moves by, as a part of what is shown.
+/// Pan distance per button press, as a fraction of the visible range.
 pub(super) const PAN: f64 = 0.35;
-/// A pointer that moved less than this has not dragged, in pixels.
+/// Distance beyond which a pointer movement is a drag instead of a click, in CSS pixels.
 pub(super) const CLICK: f64 = 4.0;
 
-/// What keeps a drawing up to date: the frames of the player, its changes, the
-/// system's theme, and how large its place is.
+/// Subscriptions that keep a canvas up to date with the player, the system theme and its
+/// container's size.
 pub(super) struct Upkeep {
     player: Player,
     _subscriptions: [Subscription; 2],
@@ -31,7 +32,8 @@ pub(super) struct Upkeep {
 }
 
 impl Upkeep {
-    /// Draws with each frame at its time, and tells when the run has changed.
+    /// Calls `draw` on every frame with the simulated time in microseconds, and `changed` when the
+    /// run changes.
     pub(super) fn begin(
         player: &Player,
         draw: impl Fn(&Run, u64) + 'static,
@@ -52,7 +54,8 @@ impl Upkeep {
         }
     }
 
-    /// Takes over the width and height of this place, from now on, and draws anew.
+    /// Passes the width and height of `element` to `on_resize` whenever they change, and requests a
+    /// redraw.
     pub(super) fn measure(&mut self, place: &Element, take: impl Fn((f64, f64)) + 'static) {
         let player = self.player.clone();
         self.resized = browser::Resized::watch(place, move |width, height| {
@@ -62,10 +65,10 @@ impl Upkeep {
     }
 }
 
-/// The theme, and the colours that it means.
+/// Cached palette, keyed by the theme that it was read for.
 pub(super) type Colours = ((Option<String>, bool), Vec<String>);
 
-/// Looks up what the theme's colours are, when it is another theme.
+/// Re-reads the palette from CSS if the cache is empty or the theme has changed.
 pub(super) fn look_up(element: &Element, colours: &mut Colours) {
     let theme = browser::theme();
     if colours.1.is_empty() || colours.0 != theme {
@@ -73,7 +76,10 @@ pub(super) fn look_up(element: &Element, colours: &mut Colours) {
     }
 }
 
-/// Draws, with these colours in the order of the picture's own list.
+/// Paints a display list. `colours` must be in palette order, and `ratio` is device pixels per CSS
+/// pixel.
+///
+/// Returns `None` if the canvas has no 2D context.
 pub(super) fn paint(
     canvas: &HtmlCanvasElement,
     picture: &Picture,
@@ -87,7 +93,7 @@ pub(super) fn paint(
         (whole * ratio).round() as u32,
         (picture.height * ratio).round() as u32,
     );
-    // Setting the size clears the canvas and costs memory: only when it changed.
+    // Resizing clears and reallocates the canvas, so only do it when necessary.
     if (canvas.width(), canvas.height()) != (width, height) {
         canvas.set_width(width);
         canvas.set_height(height);

@@ -1,4 +1,4 @@
-//! Two branches side by side on one clock, and what differs between them.
+//! Side-by-side comparison of two branches at the same simulated time.
 
 use std::rc::Rc;
 
@@ -16,18 +16,16 @@ use raftworks_view::i18n;
 use raftworks_view::t;
 use raftworks_view::words;
 
-/// Properties of [`Compare`].
+/// Properties of [`BranchComparison`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct CompareProps {
-    /// The player.
     pub player: Player,
-    /// What is selected.
     pub selection: Selection,
-    /// Selects something.
+    /// Called when the user selects something.
     pub select: Callback<Selection>,
 }
 
-/// Two branches side by side.
+/// Shows the active branch next to another one, and lists their differences.
 #[component]
 pub(crate) fn Compare(props: &CompareProps) -> Html {
     let player = &props.player;
@@ -37,11 +35,11 @@ pub(crate) fn Compare(props: &CompareProps) -> Html {
     let wanted = use_state_eq(|| None::<u32>);
     let others: Vec<&BranchView> = list.iter().filter(|branch| !branch.current).collect();
     let exists = |id: u32| others.iter().any(|branch| branch.id == id);
-    // Where the played one came from is what it is compared with.
+    // Unless the user chose a branch, compare with the last other one in the list.
     let other = wanted.filter(|id| exists(*id));
     let other = other.or(others.last().map(|branch| branch.id));
     let current = list.iter().find(|branch| branch.current);
-    // What mirrors says its words anew, too.
+    // Keyed by language, so that the mirror player's text is translated too.
     let about = (other, current.map(|b| b.id), list.len(), i18n::language());
     let mirror = use_memo(about, |(other, ..)| {
         other.and_then(|other| player.mirror(other))
@@ -91,7 +89,7 @@ pub(crate) fn Compare(props: &CompareProps) -> Html {
     }
 }
 
-/// Lets a mirror follow the clock of the player.
+/// Keeps a mirror player at the same simulated time as `player`.
 #[hook]
 fn use_reflection(player: &Player, mirror: &Rc<Option<Player>>) {
     let mirror = (**mirror).clone();
@@ -104,8 +102,9 @@ fn use_reflection(player: &Player, mirror: &Rc<Option<Player>>) {
     });
 }
 
-/// The same seed with one switch different, at a click. A switch keeps its place, and
-/// the focus, when it turns the other way.
+/// Renders buttons that rerun the same seed with one setting toggled.
+///
+/// The buttons are keyed by position, so that each keeps the focus when its label flips.
 fn variation(player: &Player) -> Html {
     let settings = player.with(|run, _| variants(run.world().settings()));
     html! {
@@ -135,7 +134,7 @@ struct DifferencesProps {
     other: Player,
 }
 
-/// The first event that differs, and what differs now.
+/// Shows the first event at which the runs diverge, and the differences in their current state.
 #[component]
 fn Differences(props: &DifferencesProps) -> Html {
     let view = use_view(

@@ -1,4 +1,4 @@
-//! The contents: ten chapters, and the scenarios by what they are about.
+//! Table of contents: the tutorial chapters, and the built-in scenarios by category.
 
 use raftworks_view::command::Command;
 use raftworks_view::page::Change;
@@ -12,7 +12,7 @@ use crate::browser;
 use crate::ui::Ui;
 use crate::ui::icons::{Icon, icon};
 
-/// All that can be opened.
+/// Lists every built-in scenario as a button that opens it.
 #[component]
 pub(crate) fn Contents(ui: &Ui) -> Html {
     let now = ui.player.scenario_key();
@@ -50,7 +50,7 @@ pub(crate) fn Contents(ui: &Ui) -> Html {
     }
 }
 
-/// A small picture: what the title says beside it, so that nobody has to hear of it.
+/// Renders a chapter thumbnail. It only illustrates the title, so it is hidden from screen readers.
 fn drawn(inside: String) -> Html {
     let (width, height) = SIZE;
     let text = format!(

@@ -1,5 +1,6 @@
-//! Controls, as the view-models describe them: buttons, fields, boxes to tick, choices and
-//! sliders. Each release is one action of the run.
+//! Renders control view models as buttons, text fields, checkboxes, drop-downs and sliders.
+//!
+//! Each completed edit, such as releasing a slider, is recorded as one action in the run.
 
 use raftworks_view::command::Command;
 use raftworks_view::page::{Change, Projection};
@@ -12,22 +13,21 @@ use raftworks_view::controls::{Choice, Control, Effect, Group, Input, SetupChang
 use raftworks_view::t;
 use raftworks_view::words;
 
-/// Keys that follow one another this quickly are one move of a slider.
+/// Debounce interval for sliders, so that repeated arrow keys produce one action.
 const QUIET_MS: u32 = 250;
 
 /// Properties of [`ControlRow`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct ControlProps {
-    /// The page.
     pub ui: Ui,
-    /// The control.
     pub control: Control,
-    /// Whether what is chosen is tried from the start, beside this run.
+    /// Whether a change reruns the scenario from the start on a new branch, instead of applying
+    /// now.
     #[prop_or_default]
     pub beside: bool,
 }
 
-/// The controls of what is selected: those that are shown, or those that are folded.
+/// Renders either the initially expanded control groups or the collapsed ones, depending on `open`.
 pub(crate) fn groups(ui: &Ui, groups: &[Group], open: bool) -> Html {
     let shown = groups
         .iter()
@@ -58,7 +58,8 @@ pub(crate) fn groups(ui: &Ui, groups: &[Group], open: bool) -> Html {
     shown.map(draw).collect()
 }
 
-/// What undoes something stands in its place, so that the focus stays there.
+/// Pairs of an inverse action and the action that it undoes. Both get the same Yew key, so that the
+/// button keeps the focus when it flips.
 const UNDOES: [(&str, &str); 5] = [
     ("restart-server", "crash"),
     ("resume", "pause"),
@@ -67,7 +68,8 @@ const UNDOES: [(&str, &str); 5] = [
     ("unclog", "clog"),
 ];
 
-/// The place of a control among others.
+/// Returns the Yew key for a control. An inverse action shares the key of the action that it
+/// undoes.
 fn place_of(key: &str) -> String {
     let undone = UNDOES
         .iter()
@@ -82,13 +84,13 @@ fn rows(ui: &Ui, controls: &[&Control]) -> Html {
     controls.iter().map(draw).collect()
 }
 
-/// One control. A component, so that what somebody is moving stays in their hand while
-/// time passes.
+/// A single control. It is a component so that an edit in progress survives re-renders during
+/// playback.
 #[component]
 pub(crate) fn ControlRow(props: &ControlProps) -> Html {
     let control = &props.control;
     let refused = use_state_eq(|| None::<String>);
-    // Where the slider stands while it is moved, and for as long as nothing else is known.
+    // Slider position while dragging, kept until the view model changes.
     let moved = use_state_eq(|| None::<usize>);
     let pending = use_mut_ref(|| None::<Timeout>);
     {
@@ -137,7 +139,8 @@ pub(crate) fn ControlRow(props: &ControlProps) -> Html {
     }
 }
 
-/// Does what a value of the control does. It is refused if nothing of it could be done.
+/// Applies a control's new value. Returns an error message if the value is invalid or none of its
+/// actions succeeded.
 fn perform(ui: &Ui, control: &Control, value: &str, beside: bool) -> Result<(), String> {
     let effect = control.effect_of(value);
     let effect = effect.map_err(|error| words::problem(&error))?;
@@ -169,7 +172,7 @@ fn perform(ui: &Ui, control: &Control, value: &str, beside: bool) -> Result<(), 
     }
 }
 
-/// Plays the same seed with this from the start, and shows both runs side by side.
+/// Reruns the same seed from the start with `change` applied, and opens the comparison view.
 fn show_beside(ui: &Ui, change: SetupChange, name: String) -> Result<(), String> {
     let played = ui.player.restart_with(change, name);
     played.map_err(|error| words::problem(&error))?;
@@ -212,7 +215,7 @@ fn id_of(control: &Control) -> String {
     format!("dial-{}", control.key.replace(' ', "-"))
 }
 
-/// A button with a field before it.
+/// Renders a button with a text field for its argument.
 fn field(control: &Control, given: &str, act: &Callback<String>) -> Html {
     let id = id_of(control);
     let onclick = {
@@ -240,7 +243,7 @@ fn checkbox(control: &Control, on: bool, act: &Callback<String>) -> Html {
     let act = act.clone();
     let onchange = Callback::from(move |event: Event| {
         if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-            // What is refused shows as it is; what is done shows it soon.
+            // Revert the checkbox. If the action succeeds, the next render shows the new state.
             input.set_checked(on);
             act.emit(String::new());
         }

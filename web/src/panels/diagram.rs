@@ -1,5 +1,6 @@
-//! The space-time diagram: a canvas with a life of its own, redrawn with the
-//! frames of the player and never by the virtual DOM.
+//! The sequence (space-time) diagram, with one lane per server and client.
+//!
+//! Its canvas is repainted from the player's frame callback, outside the virtual DOM.
 
 mod bar;
 mod surface;
@@ -24,71 +25,65 @@ use raftworks_view::t;
 use raftworks_view::words;
 use surface::{Surface, chosen_by};
 
-/// How far from a mark the pointer still means it, in pixels.
+/// Hit-test radius for a mouse, in CSS pixels.
 const REACH: f64 = 9.0;
-/// The same for a finger.
+/// Hit-test radius for touch input, in CSS pixels.
 const REACH_OF_FINGERS: f64 = 18.0;
 
-/// The most events that a log for `ShiViz` has: more, it cannot show.
+/// Maximum number of events in an exported `ShiViz` log. `ShiViz` cannot display more.
 const MOST_LOGGED: u64 = 100_000;
 
-/// Properties of [`Diagram`].
+/// Properties of [`SequenceDiagram`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct DiagramProps {
-    /// The player.
     pub player: Player,
-    /// What is selected.
     pub selection: Selection,
-    /// Selects something.
+    /// Called when the user selects something.
     pub select: Callback<Selection>,
 }
 
-/// What happens to the diagram.
+/// Component messages of [`SequenceDiagram`].
 pub(crate) enum Msg {
-    /// Zoom by a factor, around the playhead.
+    /// Zooms by this factor around the playhead.
     Zoom(f64),
-    /// Zoom by the wheel, around the pointer.
+    /// Zooms around the pointer, or pans, in response to the mouse wheel.
     Wheel(WheelEvent),
-    /// Move by a part of what is shown.
+    /// Pans by this fraction of the visible range.
     Pan(f64),
-    /// Show the whole run.
+    /// Zooms to fit the whole run.
     Fit,
-    /// Keep the playhead in sight.
+    /// Toggles following the playhead.
     Follow,
-    /// Count events and not time, or the other way.
+    /// Sets the axis to event indexes (`true`) or time (`false`).
     Compact(bool),
-    /// Show or leave out a kind.
+    /// Toggles the visibility of an event category.
     Kind(Kind),
-    /// Show or hide a lane.
+    /// Toggles the visibility of a lane.
     Lane(usize),
-    /// Only what the selected server takes part in, or all.
+    /// Toggles showing only the events that involve the selected server.
     Partner,
-    /// The pointer went down.
     Down(PointerEvent),
-    /// It moved.
     Move(PointerEvent),
-    /// It went up.
     Up(PointerEvent),
-    /// It left.
     Leave,
-    /// Save what is shown.
+    /// Exports the visible range as SVG.
     SaveSvg,
-    /// The same, as pixels.
+    /// Exports the visible range as PNG.
     SavePng,
-    /// Save the run up to the playhead as a log for `ShiViz`.
+    /// Exports the run up to the playhead as a `ShiViz` log.
     SaveShiViz,
-    /// The run changed: there may be more lanes.
+    /// The run has changed, and with it possibly the number of lanes.
     Changed,
 }
 
-/// A pointer that is down.
+/// State of a pressed pointer, which may turn out to be a click or a drag.
 struct Grip {
     at: (f64, f64),
     last: f64,
     moved: bool,
 }
 
-/// The space-time diagram.
+/// The sequence diagram component.
 pub(crate) struct Diagram {
     surface: Rc<Surface>,
     grip: Option<Grip>,
@@ -222,7 +217,7 @@ impl Component for Diagram {
 }
 
 impl Diagram {
-    /// Takes over what is selected elsewhere.
+    /// Highlights the application's current selection.
     fn choose(&self, ctx: &Context<Self>) {
         let (player, selection) = (&ctx.props().player, ctx.props().selection);
         let chosen = player.with(|run, _| chosen_by(selection, run, self.surface.message.get()));
@@ -247,13 +242,14 @@ impl Diagram {
         }
     }
 
-    /// Only with Ctrl or sideways: the page's own scrolling is not taken away.
+    /// Zooms on Ctrl+wheel and pans on horizontal scrolling. Vertical scrolling is left to the
+    /// page.
     fn wheel(&mut self, ctx: &Context<Self>, event: &WheelEvent) -> bool {
         let (dx, dy) = (event.delta_x(), event.delta_y());
         let player = &ctx.props().player;
         let (width, _) = self.surface.size.get();
         if event.ctrl_key() {
-            // 2 to the power of it would be exact; this is near enough and small.
+            // Approximates an exponential. This is close enough and compiles to less code.
             let part = (dy / 300.0).clamp(-0.5, 0.5);
             let factor = if part >= 0.0 {
                 1.0 + part
@@ -312,8 +308,10 @@ impl Diagram {
         true
     }
 
-    /// A click goes to the event; one on the first half of an arrow goes to where
-    /// the message left, and selects it.
+    /// Handles a click by seeking to the nearest event, or else to the time under the pointer.
+    ///
+    /// A click on an arrow also selects its message. On the first half of the arrow, it seeks to
+    /// the send event.
     fn release(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
         let Some(grip) = self.grip.take().filter(|grip| !grip.moved) else {
             return false;
@@ -369,7 +367,7 @@ impl Diagram {
     }
 }
 
-/// The run up to the playhead with vector clocks, made by repeating it.
+/// Replays the run up to the playhead and returns it as a `ShiViz` log with vector clocks.
 fn shiviz_log(run: &Run) -> String {
     let actions = run.actions().to_vec();
     let mut again = Run::replay(Arc::clone(run.scenario()), run.seed(), actions);
@@ -381,8 +379,9 @@ fn shiviz_log(run: &Run) -> String {
     log
 }
 
-/// Takes the wheel from the page, with Ctrl or sideways only, while that can
-/// still be said: messages are handled later.
+/// Prevents the default scrolling for wheel events that the diagram handles.
+///
+/// This must happen in the listener, because Yew processes the message later.
 fn wheel(event: WheelEvent) -> Msg {
     if event.ctrl_key() || event.delta_x().abs() > event.delta_y().abs() {
         event.prevent_default();
@@ -390,7 +389,7 @@ fn wheel(event: WheelEvent) -> Msg {
     Msg::Wheel(event)
 }
 
-/// The lane of a message's receiver.
+/// Returns the lane of a message's receiver.
 fn receiver(id: MessageId, servers: usize) -> usize {
     match id.to {
         raftworks_sim::Address::Server(server) => lane_of(server),

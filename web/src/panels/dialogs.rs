@@ -1,5 +1,6 @@
-//! What lies over the page until it is closed: the search, the contents, the text of the
-//! scenario, sharing, help, and traces. While one is open, time stands still.
+//! Modal dialogs: command palette, contents, scenario editor, sharing, help and traces.
+//!
+//! Opening a dialog pauses playback.
 
 use raftworks_view::command::{Command, always};
 use raftworks_view::escape;
@@ -28,7 +29,7 @@ pub(crate) struct DialogsProps {
     pub(crate) dropped: Option<web_sys::File>,
 }
 
-/// The dialog that is open, if one is.
+/// Renders the open dialog, if any, in a single `<dialog>` element.
 #[component]
 pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
     let DialogsProps { ui, dropped } = props;
@@ -48,7 +49,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
         });
     }
     let shown = ui.page.dialog;
-    // Whether the page closed it, which the browser tells later.
+    // Set when we close the dialog ourselves. The browser fires `close` asynchronously.
     let closing = use_mut_ref(|| false);
     {
         let (place, player, closing) = (place.clone(), player.clone(), closing.clone());
@@ -59,7 +60,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             if shown.is_some() && !dialog.open() {
                 player.pause();
                 if !browser::has_visible_focus() {
-                    // The focus comes back here when the dialog closes.
+                    // The browser would restore the focus to this button when the dialog closes.
                     browser::let_go_of_buttons();
                 }
                 let _ = dialog.show_modal();
@@ -69,8 +70,8 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             }
         });
     }
-    // Escape closes it the way everything else does, so that whoever opens another one at
-    // once finds this one gone. A field for files tells its own cancelling here, too.
+    // Route Escape through our own close command, so that the state is already updated if another
+    // dialog is opened at once. Ignore `cancel` events that bubble from file inputs.
     let oncancel = {
         let (place, close) = (place.clone(), close.clone());
         Callback::from(move |event: Event| {
@@ -81,8 +82,8 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             }
         })
     };
-    // A browser may close it against the page's will. What the page closed itself is no
-    // news: by now another one may be wanted.
+    // The browser can close the dialog on its own. Ignore the event if we closed it, because
+    // another dialog may have been requested since.
     let onclose = {
         let close = close.clone();
         Callback::from(move |_: Event| {
@@ -91,7 +92,7 @@ pub(crate) fn Dialogs(props: &DialogsProps) -> Html {
             }
         })
     };
-    // A click beside it closes it.
+    // A click on the backdrop closes the dialog.
     let onclick = {
         let (place, close) = (place.clone(), close.clone());
         Callback::from(move |event: MouseEvent| {
@@ -140,10 +141,11 @@ fn title(dialog: Dialog) -> &'static str {
     }
 }
 
-/// The link to this moment, copied at once where the browser allows it.
+/// The share dialog: links and embed code for the current state. Copies the link on opening, if the
+/// browser allows it.
 #[component]
 fn Share(ui: &Ui) -> Html {
-    // An embed has no rooms.
+    // Embeds have no tabs, so their snippets use the link without one.
     let bare = use_memo((), |()| ui.player.link());
     let link = use_memo((), |()| match bare.split_once('#') {
         Some((address, moment)) if ui.page.room.is_in(Room::Labs) => {
@@ -201,7 +203,7 @@ fn Share(ui: &Ui) -> Html {
     }
 }
 
-/// Every key, from the table of commands, and what the shapes mean.
+/// Renders the help dialog: keyboard shortcuts from the command table, and the legend.
 fn help() -> Html {
     let offers = always();
     let keys = offers.iter().filter(|offer| !offer.key.is_empty());

@@ -1,6 +1,7 @@
-//! The editor of scenarios: a plain text field over a layer that underlines what
-//! is wrong, the errors in words, the words that could stand at the cursor, and
-//! what can be done with the text. It leaves the language to the simulator.
+//! The scenario editor.
+//!
+//! A plain `<textarea>` lies over a layer that underlines errors. Below it are completions, the
+//! error list and the action buttons. Parsing and formatting are left to the simulator.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -22,18 +23,18 @@ use raftworks_view::t;
 use raftworks_view::trial::{Tried, trial};
 use raftworks_view::words;
 
-/// How many errors are listed.
+/// Maximum number of errors listed.
 const MAX_LISTED: usize = 6;
-/// How long nobody has to type before the errors are told to those who do not see
-/// them, in milliseconds.
+/// Idle time after typing before errors are announced to screen readers, in milliseconds.
 const ANNOUNCE_AFTER_MS: u32 = 900;
 
-/// What was typed and not run, and the scenario that it began as. It outlives
-/// the dialog and the page, so that closing them loses nothing.
+/// Edits that have not been run yet, as a pair of original and edited text.
+///
+/// The draft is persisted in local storage, so that it survives closing the dialog or the page.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Draft(Rc<RefCell<Option<(String, String)>>>);
 
-/// Where it is kept, on the reader's own machine.
+/// Local storage keys for the original and the edited text.
 const STORAGE_KEYS: [&str; 2] = ["raftworks-draft-of", "raftworks-draft"];
 
 impl Default for Draft {
@@ -65,25 +66,24 @@ impl Draft {
 /// Properties of [`Editor`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct EditorProps {
-    /// The player.
     pub player: Player,
     /// Closes the dialog.
     pub close: Callback<()>,
-    /// What was typed before.
+    /// Edits from an earlier opening of the dialog.
     pub draft: Draft,
-    /// The work with traces.
+    /// Handle for importing and exporting traces.
     pub tracing: Tracing,
     /// Opens another dialog.
     pub open: Callback<Dialog>,
 }
 
-/// The text field, and what the parts of the editor do with it.
+/// Handle to the text area and the editor state derived from it.
 #[derive(Clone, PartialEq)]
 struct Field {
     area: NodeRef,
-    /// The text and the cursor, as the views know them.
+    /// Text and cursor position as of the last sync.
     typed: UseStateHandle<(Rc<str>, u32)>,
-    /// What came out when the text was tried.
+    /// Results of the last trial run of the text.
     tried: UseStateHandle<Vec<Tried>>,
     refused: UseStateHandle<Option<String>>,
 }
@@ -97,7 +97,7 @@ impl Field {
         self.area().map_or_else(String::new, |area| area.value())
     }
 
-    /// Looks at what the reader did.
+    /// Copies the text and cursor position from the DOM into the component state.
     fn look(&self) {
         if let Some(area) = self.area() {
             let cursor = area.selection_end().ok().flatten().unwrap_or(0);
@@ -110,8 +110,8 @@ impl Field {
         }
     }
 
-    /// Puts another text in the place of a part, as if it were typed: it can be
-    /// undone.
+    /// Replaces a range as if the user had typed `text`, which preserves the browser's undo
+    /// history.
     fn replace(&self, from: u32, to: u32, text: &str) {
         if let Some(area) = self.area() {
             let _ = area.focus();
@@ -136,7 +136,7 @@ impl Field {
         }
     }
 
-    /// Types the rest of a word that could stand at the cursor.
+    /// Inserts the remainder of the completion `word` at the cursor.
     fn complete(&self, word: &str) {
         let (text, cursor) = &*self.typed;
         let rest = rest_of(&offered(text, *cursor), word);
@@ -144,7 +144,7 @@ impl Field {
     }
 }
 
-/// The editor.
+/// The scenario editor component.
 #[component]
 pub(crate) fn Editor(props: &EditorProps) -> Html {
     let field = Field {
@@ -238,7 +238,7 @@ fn pieces(pieces: &[(String, bool)]) -> impl Iterator<Item = Html> {
     })
 }
 
-/// What is said of the errors once the reader rests.
+/// Returns the error summary for screen readers, updated once the user stops typing.
 #[hook]
 fn use_announcement(view: &Rc<EditorView>) -> String {
     let said = use_state_eq(String::new);
@@ -251,7 +251,8 @@ fn use_announcement(view: &Rc<EditorView>) -> String {
     (*said).clone()
 }
 
-/// Ctrl + Enter runs, Ctrl + Space completes. Tab leaves the field, as everywhere.
+/// Returns the key handler: Ctrl+Enter runs and Ctrl+Space completes. Tab keeps its default
+/// behaviour.
 #[hook]
 fn use_keys(field: &Field, run: &Callback<()>) -> Callback<KeyboardEvent> {
     let (field, run) = (field.clone(), run.clone());
@@ -275,7 +276,7 @@ fn use_keys(field: &Field, run: &Callback<()>) -> Callback<KeyboardEvent> {
     })
 }
 
-/// The words that could stand at the cursor.
+/// Renders the completions for the cursor position.
 fn offers(field: &Field) -> Html {
     let (text, cursor) = &*field.typed;
     let offered = offered(text, *cursor);
@@ -294,7 +295,7 @@ fn offers(field: &Field) -> Html {
     }
 }
 
-/// The errors, each a way to its place.
+/// Renders the error list. Clicking an error selects its span in the text.
 fn errors(field: &Field, view: &EditorView) -> Html {
     let count = view.errors.len();
     html! {
@@ -348,7 +349,7 @@ fn actions(field: &Field, view: &EditorView, run: Callback<()>) -> Html {
     }
 }
 
-/// The run that is played, as a text to go on with and as a test.
+/// Renders buttons that export the current run as a scenario, a Rust test or a trace.
 fn what_was_done(field: &Field, props: &EditorProps) -> Html {
     let player = &props.player;
     let as_text = {
@@ -384,7 +385,7 @@ fn what_was_done(field: &Field, props: &EditorProps) -> Html {
     }
 }
 
-/// Reads the file that was chosen.
+/// Returns a handler that loads the selected file into the editor.
 fn load(field: &Field) -> Callback<Event> {
     let field = field.clone();
     Callback::from(move |event: Event| {
@@ -403,7 +404,7 @@ fn load(field: &Field) -> Callback<Event> {
     })
 }
 
-/// A file's text, when it is small enough to be a scenario.
+/// Reads a scenario file. Returns an error message if it is too large or unreadable.
 async fn read_file(file: &web_sys::File) -> Result<String, String> {
     let (bytes, most) = (file.size() as u64, MAX_TEXT_BYTES as u64);
     if bytes > most {

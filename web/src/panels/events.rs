@@ -1,5 +1,7 @@
-//! The list of events: filtered, searched, followed; a click or Enter goes to the
-//! moment.
+//! The event list, with its search bar.
+//!
+//! The list follows the playhead until the user scrolls. Clicking a row or pressing Enter seeks to
+//! that event.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -20,17 +22,17 @@ use raftworks_view::query::{
 use raftworks_view::t;
 use raftworks_view::words;
 
-/// The height of a row, as the style sheet has it: two lines, or a finger.
+/// Row height in CSS pixels, which must match the style sheet. It fits two lines and a touch
+/// target.
 pub(crate) const ROW: f64 = 44.0;
 
-/// Properties of a panel that reads the run.
+/// Properties of panels that only need the player.
 #[derive(Properties, PartialEq)]
 pub(crate) struct PanelProps {
-    /// The player.
     pub player: Player,
 }
 
-/// The list of events.
+/// The event list panel.
 #[component]
 pub(crate) fn Events(props: &SelectingProps) -> Html {
     let player = &props.player;
@@ -63,7 +65,7 @@ pub(crate) fn Events(props: &SelectingProps) -> Html {
         use_callback((), move |to: (u64, Selection), ()| {
             player.pause();
             player.seek(to.0 + 1);
-            // On a phone, what is selected would come up over the list.
+            // On a phone, the selection's sheet would cover the list.
             if to.1 != Selection::Nothing && !crate::browser::is_narrow() {
                 select.emit(to.1);
             }
@@ -90,7 +92,7 @@ pub(crate) fn Events(props: &SelectingProps) -> Html {
     }
 }
 
-/// Goes to an event, and selects where it happened.
+/// Callback that seeks to an event and selects the place where it happened.
 type Go = Callback<(u64, Selection)>;
 
 fn draw(go: &Go, row: &EventRow, cursor: Option<u64>) -> Html {
@@ -114,7 +116,8 @@ fn draw(go: &Go, row: &EventRow, cursor: Option<u64>) -> Html {
     }
 }
 
-/// Up, Down, Page Up, Page Down, Home and End choose a row; Enter goes there.
+/// Returns the list's key handler: Up, Down, Page Up, Page Down, Home and End move the cursor, and
+/// Enter seeks.
 fn keys(
     go: &Go,
     list: &List,
@@ -152,7 +155,7 @@ fn keys(
     })
 }
 
-/// The line of conditions, and everything that helps to write it.
+/// The search bar: query field, completions, filter form, examples and progress.
 #[component]
 fn Line(props: &PanelProps) -> Html {
     let player = &props.player;
@@ -161,7 +164,7 @@ fn Line(props: &PanelProps) -> Html {
     });
     let focused = use_state_eq(|| false);
     let field = use_node_ref();
-    // Which of the offers the arrow keys chose.
+    // Index of the completion highlighted with the arrow keys.
     let chosen = use_state_eq(|| None::<usize>);
     let write = {
         let (player, chosen) = (player.clone(), chosen.setter());
@@ -216,7 +219,10 @@ fn Line(props: &PanelProps) -> Html {
     }
 }
 
-/// Up and Down choose an offer, Enter takes it; without one, Enter goes to a match.
+/// Returns the query field's key handler.
+///
+/// Up and Down highlight a completion and Enter accepts it. Without one, Enter seeks to the next
+/// match. Shift+Enter seeks to the previous match.
 fn write_by_keys(
     player: &Player,
     write: &Callback<String>,
@@ -243,7 +249,7 @@ fn write_by_keys(
     })
 }
 
-/// Stops a search, or lets it go on.
+/// Renders the button that stops or resumes an unfinished search.
 fn stop_or_go_on(view: &SearchView, player: &Player) -> Html {
     if !view.active || view.percent >= 100 {
         return Html::default();
@@ -268,8 +274,8 @@ fn stop_or_go_on(view: &SearchView, player: &Player) -> Html {
     }
 }
 
-/// Whether the list is empty, and stays so until more happens. The last events are judged
-/// a moment later.
+/// Returns whether the search finished without a match. 99% counts as finished, because the newest
+/// events are scanned slightly later.
 fn is_in_vain(view: &SearchView) -> bool {
     view.active && view.error.is_none() && view.found == 0 && view.percent >= 99
 }
@@ -282,8 +288,9 @@ fn status(view: &SearchView) -> String {
     }
 }
 
-/// How the last word can go on, and the line then. Nothing while an error stands
-/// before it, or a search goes on.
+/// Returns each completion of the last word, paired with the resulting query.
+///
+/// Returns none while a search is running, or if the query has an error before that word.
 fn offered(view: &SearchView) -> Vec<(String, String)> {
     let (before, offers) = complete(&view.line);
     let earlier = |error: &QueryError| error.from < before.chars().count();
@@ -298,7 +305,8 @@ fn offered(view: &SearchView) -> Vec<(String, String)> {
     offers.into_iter().map(offer).collect()
 }
 
-/// The offers. They are taken before the field loses the focus.
+/// Renders the completions. They react to `mousedown`, which fires before the field loses the
+/// focus.
 fn offers(lines: Vec<(String, String)>, write: &Callback<String>, chosen: Option<usize>) -> Html {
     let offer = |(place, (offer, line)): (usize, (String, String))| {
         let write = write.clone();
@@ -318,7 +326,7 @@ fn offers(lines: Vec<(String, String)>, write: &Callback<String>, chosen: Option
     }
 }
 
-/// Searches that others found useful.
+/// Renders the menu of example queries.
 fn searches(write: &Callback<String>) -> Html {
     html! {
         <details class="menu">
@@ -336,7 +344,7 @@ fn searches(write: &Callback<String>) -> Html {
     }
 }
 
-/// A form that writes the line: a field for each key.
+/// Renders a form that builds the query, with one field per filter key.
 fn form(view: &SearchView, write: &Callback<String>, player: &Player) -> Html {
     let (servers, clients) = player.with(|run, _| {
         (
@@ -390,7 +398,7 @@ fn control(
             set(&field.value());
         }
     });
-    // What was typed may be none of the list.
+    // The user may have typed a value that is not in the list.
     let own = !value.is_empty() && !values.iter().any(|it| it == value);
     html! {
         <select data-field={name} {onchange}>

@@ -1,5 +1,6 @@
-//! Find or do anything: type a few letters, choose, press Enter. What people call a thing
-//! leads to it, too, and any action can be typed in full.
+//! The command palette.
+//!
+//! Commands are matched by name or by synonym, and any scenario action can be typed in full.
 
 use raftworks_view::command::{Command, Offer, all, found};
 use raftworks_view::page::Change;
@@ -12,7 +13,7 @@ use crate::browser;
 use crate::ui::Ui;
 use crate::ui::icons::{Icon, icon};
 
-/// The search.
+/// The command palette component.
 #[component]
 pub(crate) fn Find(ui: &Ui) -> Html {
     let (field, list) = (use_node_ref(), use_node_ref());
@@ -102,7 +103,7 @@ pub(crate) fn Find(ui: &Ui) -> Html {
     }
 }
 
-/// Does it, and closes the search, unless it opens something itself.
+/// Runs a command and closes the palette, unless the command opens another dialog.
 fn perform(run: &Callback<Command>, command: &Command) {
     if !matches!(command, Command::Page(Change::Open(_))) {
         run.emit(Command::Page(Change::Close));

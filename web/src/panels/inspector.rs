@@ -1,4 +1,4 @@
-//! What is selected, in full, and everything that can be done to it.
+//! The inspector: details and controls for the selected server, client, message or link.
 
 use raftworks_sim::ServerId;
 use yew::prelude::*;
@@ -10,7 +10,7 @@ use raftworks_view::inspector::{self, Field, InspectorView};
 use raftworks_view::t;
 use raftworks_view::words;
 
-/// What is selected, in full.
+/// The inspector panel.
 #[component]
 pub(crate) fn Inspector(ui: &Ui) -> Html {
     let view = use_view(
@@ -29,7 +29,7 @@ pub(crate) fn Inspector(ui: &Ui) -> Html {
     }
 }
 
-/// What it is, and what can be done to it.
+/// Renders the details and controls of the selection.
 fn body(ui: &Ui, view: &InspectorView, groups: &[Group], scope: &UseStateHandle<Scope>) -> Html {
     match view {
         InspectorView::Nothing => Html::default(),
@@ -67,7 +67,7 @@ fn body(ui: &Ui, view: &InspectorView, groups: &[Group], scope: &UseStateHandle<
     }
 }
 
-/// What it is.
+/// Renders the heading, with an optional swatch in the term's colour.
 fn head(title: &str, colour: Option<&String>) -> Html {
     html! {
         <h2>
@@ -79,7 +79,7 @@ fn head(title: &str, colour: Option<&String>) -> Html {
     }
 }
 
-/// What is done most, its fields, and the rest folded.
+/// Renders the common controls, then the fields, then the collapsed control groups.
 fn thing(ui: &Ui, groups: &[Group], fields: &[Field]) -> Html {
     html! {
         <>
@@ -90,7 +90,7 @@ fn thing(ui: &Ui, groups: &[Group], fields: &[Field]) -> Html {
     }
 }
 
-/// Which links the dials turn.
+/// Renders the selector for the links that the sliders apply to.
 fn scopes(chosen: &UseStateHandle<Scope>, a: ServerId, b: ServerId) -> Html {
     html! {
         <div class="scopes">
@@ -136,7 +136,7 @@ fn state_list(state: &[(String, String)]) -> Html {
     }
 }
 
-/// What some of the shapes mean, by the classes that draw them.
+/// Renders the legend entries whose CSS class passes the filter.
 pub(crate) fn samples(wanted: impl Fn(&str) -> bool) -> Html {
     let all = words::legend().into_iter();
     html! {
@@ -148,7 +148,7 @@ pub(crate) fn samples(wanted: impl Fn(&str) -> bool) -> Html {
     }
 }
 
-/// What the shapes mean, while nothing is selected.
+/// Renders the full legend with its heading.
 pub(crate) fn legend() -> Html {
     html! {
         <>

@@ -1,5 +1,7 @@
-//! The logs, aligned by index. Only the columns and rows in sight are rendered; an
-//! entry that is pointed at tells its journey.
+//! The log table, with one row per server and one column per log index.
+//!
+//! Only the visible rows and columns are rendered. Hovering over an entry shows when each server
+//! received it and when it was committed.
 
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
@@ -16,11 +18,11 @@ use raftworks_view::pointed::Pointed;
 use raftworks_view::t;
 use raftworks_view::words;
 
-/// The height of a row, as the style sheet has it.
+/// Row height in CSS pixels, which must match the style sheet.
 const ROW: f64 = 30.0;
-/// How many rows are rendered beyond those that are surely in sight.
+/// Number of rows rendered from the first visible one.
 const ROWS: usize = 14;
-/// How far the wheel turns for one column.
+/// Wheel delta that scrolls by one column.
 const COLUMN_OF_WHEEL: f64 = 40.0;
 
 /// Width of the narrowest readable column, including its spacing, in CSS pixels.
@@ -28,31 +30,29 @@ const MIN_COLUMN_PX: f64 = 19.0;
 /// Width that the server names take, in CSS pixels.
 const NAMES_PX: f64 = 84.0;
 
-/// What stands at the cells, and is told below them.
+/// CSS class of the legend entry for the `nextIndex` marker, which is explained below the table.
 const MARK: &str = "legend-next";
 
 /// Properties of [`Logs`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct LogsProps {
-    /// The player.
     pub player: Player,
-    /// What is selected.
     pub selection: Selection,
-    /// Selects something.
+    /// Called when the user selects something.
     pub select: Callback<Selection>,
-    /// How many columns fit.
+    /// Number of columns that fit at normal width.
     pub columns: u64,
     /// Whether to add narrower columns before hiding old entries.
     pub compresses: bool,
 }
 
-/// A place in the table: a row, and an index.
+/// Position of a cell: row number and log index.
 type Place = (usize, u64);
 
-/// The logs.
+/// The log table panel.
 #[component]
 pub(crate) fn Logs(props: &LogsProps) -> Html {
-    // The first index shown, or the end, whatever comes.
+    // First visible log index. `None` follows the end of the log.
     let first = use_state_eq(|| None::<u64>);
     let top = use_state_eq(|| 0_usize);
     let hovered = use_state_eq(|| None::<Place>);
@@ -94,7 +94,8 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
             }
         })
     };
-    // One listener for all cells: hundreds would be renewed several times a second.
+    // Use event delegation. Per-cell listeners would be replaced by the hundred several times a
+    // second.
     let to_cell = |state: &UseStateHandle<Option<Place>>, cells: &'static str| {
         let state = state.setter();
         Callback::from(move |event: MouseEvent| {
@@ -126,7 +127,8 @@ pub(crate) fn Logs(props: &LogsProps) -> Html {
     }
 }
 
-/// Where in the table something happened, if in one of these cells.
+/// Returns the position of the event's target, if it is inside a cell that matches the selector
+/// `cells`.
 fn place_of(event: &MouseEvent, cells: &str) -> Option<Place> {
     let cell = event.target_dyn_into::<Element>()?.closest(cells).ok()??;
     let row = cell.parent_element()?.get_attribute("data-row")?;
@@ -136,7 +138,7 @@ fn place_of(event: &MouseEvent, cells: &str) -> Option<Place> {
     ))
 }
 
-/// The buttons that move the window.
+/// Renders the buttons that page through the log indexes.
 fn window(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Html {
     if view.longest < view.columns {
         return Html::default();
@@ -158,7 +160,7 @@ fn window(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Html {
     }
 }
 
-/// Sideways, or with Shift, the wheel moves through the entries.
+/// Returns a handler that scrolls through the indexes on horizontal or Shift+wheel input.
 fn wheel(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Callback<WheelEvent> {
     let (first, at, latest) = (first.clone(), view.first, latest(view));
     Callback::from(move |event: WheelEvent| {
@@ -176,12 +178,12 @@ fn wheel(view: &LogsView, first: &UseStateHandle<Option<u64>>) -> Callback<Wheel
     })
 }
 
-/// The last index that can be the first one shown.
+/// Returns the highest index that can be in the first column.
 fn latest(view: &LogsView) -> u64 {
     (view.longest + 2).saturating_sub(view.columns).max(1)
 }
 
-/// Which entries are in sight; the first one can be typed.
+/// Renders the visible index range, with an editable first index.
 fn range(view: &LogsView, end: Callback<()>, first: UseStateSetter<Option<u64>>) -> Html {
     let last_shown = (view.first + view.columns - 1).min(view.longest);
     let onchange = Callback::from(move |event: Event| {
@@ -265,7 +267,8 @@ fn cell(cell: &CellView, row: Pointed, chosen: bool) -> Html {
     }
 }
 
-/// Arrow keys choose an entry, wherever the pointer rests, and take the window along.
+/// Returns a handler that moves the cursor with the arrow keys, clears the hover and keeps the
+/// cursor in view.
 fn keys(
     view: &LogsView,
     first: &UseStateHandle<Option<u64>>,
@@ -296,7 +299,7 @@ fn keys(
     })
 }
 
-/// Who has an entry, and since when; each is a link to its moment.
+/// Renders the replication history of an entry. Each time is a button that seeks to that event.
 fn draw_journey(player: &Player, view: Option<&JourneyView>) -> Html {
     let moment = |since: &(u64, String)| {
         let (player, number) = (player.clone(), since.0);

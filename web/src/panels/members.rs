@@ -1,5 +1,4 @@
-//! Who takes part, and how that changes: one server at a time, or all at once
-//! by joint consensus.
+//! Form for changing the cluster's membership and quorum sizes by joint consensus.
 
 use raftworks_sim::{Action, MemberChange, ServerId};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
@@ -14,11 +13,10 @@ use raftworks_view::words;
 /// Properties of [`MembersForm`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct MembersProps {
-    /// The player.
     pub player: Player,
 }
 
-/// What the members are, and what they are to be.
+/// Shows the current configuration and lets the user propose a new one.
 #[component]
 pub(crate) fn MembersForm(props: &MembersProps) -> Html {
     let view = use_view(&props.player, Pace::Calm, (), |(), run, _| {

@@ -1,4 +1,4 @@
-//! The metrics: a small chart each, on the clock of the scrub bar.
+//! The metrics panel: one small chart per metric, on the same time axis as the timeline.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -15,7 +15,7 @@ use raftworks_view::t;
 use raftworks_view::timeline::{WIDTH, whole_us};
 use raftworks_view::words;
 
-/// The metrics.
+/// The metrics panel. Dragging across the charts scrubs through the run.
 #[component]
 pub(crate) fn Metrics(props: &PanelProps) -> Html {
     let player = &props.player;

@@ -1,6 +1,7 @@
-//! What is fetched on first use: what reads the run, and what lies over the page.
+//! Lazily loaded panels and dialogs.
 //!
-//! A panel is a file and a line in [`panel`]; a dialog is a file and a line in `dialogs`.
+//! To add a panel, create its module and add a match arm to [`panel`]. Dialogs are registered in
+//! the `Dialogs` component in the same way.
 
 mod branches;
 mod canvas;
@@ -52,10 +53,10 @@ pub(crate) use save::save_picture;
 use settings::SettingsForm;
 use state::State;
 
-/// How many entries of a log fit beside the picture.
+/// Number of log columns that fit next to the cluster view.
 const COLUMNS: u64 = 9;
 
-/// The panel that is open.
+/// Renders the open panel.
 pub(crate) fn panel(ui: &Ui) -> Html {
     let (player, selection, select) = (ui.player.clone(), ui.page.selection, ui.select());
     match ui.page.panel {
@@ -76,7 +77,7 @@ pub(crate) fn panel(ui: &Ui) -> Html {
     }
 }
 
-/// The cluster in another way than on a ring.
+/// Renders an alternative to the ring layout: the sequence diagram or the branch comparison.
 pub(crate) fn projection(ui: &Ui) -> Html {
     let (player, selection, select) = (ui.player.clone(), ui.page.selection, ui.select());
     let inside = match ui.page.projection {
@@ -93,17 +94,17 @@ pub(crate) fn projection(ui: &Ui) -> Html {
     }
 }
 
-/// The menu of branches, once there are two.
+/// Renders the branch menu, if there are at least two branches.
 pub(crate) fn branch_menu(ui: &Ui) -> Html {
     html! { <branches::Branches ..ui.clone() /> }
 }
 
-/// The dialog that is open, if one is.
+/// Renders the open dialog, if any.
 pub(crate) fn dialog(ui: &Ui, dropped: Option<web_sys::File>) -> Html {
     html! { <dialogs::Dialogs ui={ui.clone()} {dropped} /> }
 }
 
-/// The answer to a question of the reader, now.
+/// Pauses playback and answers a "why" question about the current state.
 pub(crate) fn answer_now(player: &Player, question: Question) -> Rc<AnswerView> {
     player.pause();
     let branch = player.with_tree(Tree::current);

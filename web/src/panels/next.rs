@@ -1,5 +1,4 @@
-//! What comes next, for those who step: each thing that will happen, and what can be
-//! done to it.
+//! Panel of upcoming events, for single-stepping. Buttons trigger, hold, release or drop each one.
 
 use yew::prelude::*;
 
@@ -10,18 +9,16 @@ use raftworks_view::next::{NextAct, NextRow, next};
 use raftworks_view::t;
 use raftworks_view::words;
 
-/// Properties of a panel that selects.
+/// Properties of panels that can change the selection.
 #[derive(Properties, PartialEq)]
 pub(crate) struct SelectingProps {
-    /// The player.
     pub player: Player,
-    /// What is selected.
     pub selection: Selection,
-    /// Selects something.
+    /// Called when the user selects something.
     pub select: Callback<Selection>,
 }
 
-/// What comes next.
+/// Lists the upcoming events.
 #[component]
 pub(crate) fn Next(props: &SelectingProps) -> Html {
     let view = use_view(&props.player, Pace::Calm, (), |(), run, head| {
@@ -83,7 +80,7 @@ fn name(act: NextAct) -> &'static str {
     }
 }
 
-/// Up and Down go from row to row.
+/// Moves the focus to the previous or next row on Up or Down.
 fn walk(event: &KeyboardEvent) {
     let down = match event.key().as_str() {
         "ArrowDown" => true,

@@ -1,5 +1,7 @@
-//! What a trace of another program says: one playhead over its lines, the servers as
-//! they are known then, the lines themselves, and what is claimed of them.
+//! Viewer for traces of other Raft implementations.
+//!
+//! A playhead moves over the lines of the trace. The viewer shows the known state of each server at
+//! that line, the lines themselves, and the verdict for each invariant.
 
 use std::rc::Rc;
 
@@ -19,26 +21,25 @@ use raftworks_view::trace::Trace;
 use raftworks_view::trace::moment::{Cell, LineRow, MomentView, ServerRow, What, lines, moment};
 use raftworks_view::words;
 
-/// How many columns of the logs fit, from wide to narrow.
+/// Number of log columns in the wide, single-column and phone layouts.
 const COLUMNS: [u64; 3] = [13, 9, 5];
-/// So many lines are a page of the keyboard.
+/// Number of lines that Page Up and Page Down move by.
 const PAGE: usize = 20;
-/// The height of the head of the table of servers.
+/// Height of the server table's header, in CSS pixels.
 const HEAD: f64 = 27.0;
-/// The size of a server.
+/// Radius of a server icon, in CSS pixels.
 const RADIUS: f64 = 15.0;
 
-/// Properties of [`Observed`].
+/// Properties of [`TraceViewer`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct ObservedProps {
-    /// The trace.
     pub trace: Rc<Trace>,
-    /// Whether what is claimed of it is told here.
+    /// Whether to list the invariants and their verdicts.
     #[prop_or(true)]
     pub claimed: bool,
 }
 
-/// A trace of another program.
+/// The trace viewer component.
 #[component]
 pub(crate) fn Observed(props: &ObservedProps) -> Html {
     let trace = &props.trace;
@@ -109,7 +110,7 @@ pub(crate) fn Observed(props: &ObservedProps) -> Html {
     }
 }
 
-/// The playhead, and the buttons that move it.
+/// Renders the playhead slider and the step buttons.
 fn steps(trace: &Rc<Trace>, view: &MomentView, go: &Callback<usize>) -> Html {
     let (place, last) = (view.place, view.total.saturating_sub(1));
     let oninput = go.reform(move |event: InputEvent| {
@@ -144,7 +145,7 @@ fn steps(trace: &Rc<Trace>, view: &MomentView, go: &Callback<usize>) -> Html {
     }
 }
 
-/// Which line it is, and what it says.
+/// Renders the current line's position, summary and violations.
 fn here(view: &MomentView) -> Html {
     let told = view.servers.iter().find(|row| row.told);
     html! {
@@ -161,7 +162,7 @@ fn here(view: &MomentView) -> Html {
     }
 }
 
-/// Everything that is known of the servers, their logs aligned by index.
+/// Renders the known state of the servers, with their logs aligned by index.
 fn servers(view: &MomentView, first: &UseStateHandle<Option<u64>>, table: &NodeRef) -> Html {
     let columns = view.first..view.first + view.columns;
     html! {
@@ -181,7 +182,7 @@ fn servers(view: &MomentView, first: &UseStateHandle<Option<u64>>, table: &NodeR
     }
 }
 
-/// Scrolls the servers, and nothing else, to the one that the line is about.
+/// Scrolls the server table, but not its ancestors, to the server that the current line is about.
 fn keep_in_view(table: &Element) {
     let Some(row) = table.query_selector("tr.selected").ok().flatten() else {
         return;
@@ -195,7 +196,7 @@ fn keep_in_view(table: &Element) {
     table.set_scroll_top(table.scroll_top() + by as i32);
 }
 
-/// The buttons that move through long logs.
+/// Renders the buttons that page through the log indexes.
 fn window(view: &MomentView, first: &UseStateHandle<Option<u64>>) -> Html {
     if view.longest < view.columns {
         return Html::default();
@@ -249,8 +250,8 @@ fn server(row: &ServerRow) -> Html {
     }
 }
 
-/// The server as the stage draws it: colour and number are its term, shape and letter
-/// its role.
+/// Renders a server icon as in the cluster view: colour and number show the term, shape and letter
+/// the role.
 fn drawn(row: &ServerRow, role: Option<Role>, term: &str) -> Html {
     let known = role.is_some() && row.term.is_some();
     let class = classes!(
@@ -325,7 +326,8 @@ fn scrolled(list: &List, shown: &[LineRow], go: &Callback<usize>) -> Html {
     list.scrolled(shown.iter().map(draw).collect())
 }
 
-/// Arrows move by a line, with Shift to violations; Page Up and Down, Home and End by more.
+/// Returns the key handler. Arrows move by one line, or with Shift to the adjacent violation. Page
+/// Up, Page Down, Home and End jump further.
 fn keys(trace: &Rc<Trace>, view: &MomentView, go: &Callback<usize>) -> Callback<KeyboardEvent> {
     let (trace, go) = (Rc::clone(trace), go.clone());
     let (place, last) = (view.place, view.total.saturating_sub(1));
@@ -352,7 +354,7 @@ fn keys(trace: &Rc<Trace>, view: &MomentView, go: &Callback<usize>) -> Callback<
     })
 }
 
-/// The shape of a role: a hexagon leads.
+/// Renders the outline for a role: a hexagon for a running leader, and otherwise a circle.
 fn shape(role: Role, up: bool, r: f64) -> Html {
     if role == Role::Leader && up {
         let corners = [

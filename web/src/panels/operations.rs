@@ -1,5 +1,6 @@
-//! The operations of clients as a diagram: a canvas that is drawn with the frames of
-//! the player.
+//! Diagram of client operations, drawn as bars from invocation to response.
+//!
+//! Its canvas is repainted from the player's frame callback, outside the virtual DOM.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -20,12 +21,12 @@ use raftworks_view::operations::{Chosen, Operations as View, moment_of, sentence
 use raftworks_view::t;
 use raftworks_view::words;
 
-/// How far from a bar the pointer still means it, in pixels.
+/// Hit-test radius for a mouse, in CSS pixels.
 const REACH: f64 = 4.0;
-/// The same for a finger.
+/// Hit-test radius for touch input, in CSS pixels.
 const REACH_OF_FINGERS: f64 = 14.0;
 
-/// What is drawn on, and what is known of it.
+/// The diagram's canvas, and the state needed to paint it.
 #[derive(Default)]
 struct Surface {
     canvas: NodeRef,
@@ -37,35 +38,31 @@ struct Surface {
     colours: RefCell<Colours>,
 }
 
-/// What happens to it.
+/// Component messages of [`OperationsPanel`].
 pub(crate) enum Msg {
-    /// Zoom by a factor.
+    /// Zooms by this factor around the playhead.
     Zoom(f64),
-    /// Move by a part of what is shown.
+    /// Pans by this fraction of the visible range.
     Pan(f64),
-    /// Show the whole run.
+    /// Zooms to fit the whole run.
     Fit,
-    /// Keep the playhead in sight, or no more.
+    /// Toggles following the playhead.
     Follow,
-    /// The pointer went down.
     Down(PointerEvent),
-    /// It moved.
     Move(PointerEvent),
-    /// It went up.
     Up(PointerEvent),
-    /// It left.
     Leave,
-    /// A key that chooses an operation, or goes to it.
+    /// Up or Down to highlight an operation, or Enter to seek to it.
     Key(String),
-    /// The run changed.
     Changed,
 }
 
-/// The operations of clients.
+/// The operations diagram component.
 pub(crate) struct Operations {
     surface: Rc<Surface>,
     grip: Option<(f64, f64, bool)>,
-    /// How many clients there are, whether none has asked, and what is spoken.
+    /// Number of clients, whether the history is empty, and UI language. A change triggers a
+    /// re-render.
     shown: (usize, bool, i18n::Language),
     upkeep: Upkeep,
 }
@@ -110,7 +107,7 @@ impl Surface {
         found.map(|bar| (bar.number, bar.client))
     }
 
-    /// Takes over what is selected elsewhere.
+    /// Highlights the selected client, if any, and returns the updated highlight.
     fn select(&self, selection: Selection) -> Chosen {
         let client = match selection {
             Selection::Client(client) => Some(client),
@@ -130,7 +127,7 @@ impl Surface {
         chosen.operation != operation
     }
 
-    /// Changes what is shown; the end of the run is the limit.
+    /// Updates the visible range. `change` also receives the end of the run, in microseconds.
     fn turn(&self, run: &Run, change: impl FnOnce(&mut Window, f64)) {
         let mut window = self.window.get();
         change(&mut window, run.frontier_time().0 as f64);
@@ -319,7 +316,7 @@ impl Operations {
         found.is_some() && surface.choose(found.map(|(number, _)| number))
     }
 
-    /// A click goes to the moment of an operation, and selects its client.
+    /// Handles a click by seeking to the operation under the pointer and selecting its client.
     fn release(&mut self, ctx: &Context<Self>, event: &PointerEvent) -> bool {
         if self.grip.take().is_none_or(|(.., moved)| moved) {
             return false;
@@ -338,7 +335,7 @@ impl Operations {
                 if let Some(moment) = player.with(|run, _| moment_of(run, number, time)) {
                     player.seek(moment);
                 }
-                // On a narrow page, what is selected would come up over the bars.
+                // On a phone, the selection's sheet would cover the bars.
                 if !crate::browser::is_narrow() {
                     ctx.props().select.emit(Selection::Client(client));
                 }
@@ -348,7 +345,8 @@ impl Operations {
         true
     }
 
-    /// Up and Down go through the operations, Enter to the moment of one.
+    /// Handles a key: Up and Down step through the operations, and Enter seeks to the highlighted
+    /// one.
     fn key(&mut self, ctx: &Context<Self>, key: &str) -> bool {
         let player = &ctx.props().player;
         let chosen = self.surface.chosen.get();
@@ -363,7 +361,8 @@ impl Operations {
                 ("ArrowDown", Some(number)) => (number + 1..=last).find(own),
                 ("ArrowUp", Some(number)) => (history.forgotten()..number).rev().find(own),
                 ("Enter", _) => None,
-                // The latest at the playhead.
+                // Nothing is highlighted yet. Start at the last operation invoked before the
+                // playhead.
                 _ => (history.forgotten()..=last).rev().find(|number| {
                     let record = history.get(*number);
                     own(number) && record.is_some_and(|it| it.invoked.event < run.moment())

@@ -1,5 +1,4 @@
-//! What must hold, and whether it does: all properties, and what can be said of the whole
-//! run.
+//! The properties panel: the status of every checked property, followed by the whole-run checks.
 
 use raftworks_view::PropertyView;
 use raftworks_view::t;
@@ -10,7 +9,7 @@ use crate::player::{Pace, Player};
 use crate::ui::icons::{Icon, icon};
 use crate::ui::{Ui, use_view};
 
-/// The panel.
+/// The properties panel.
 #[component]
 pub(crate) fn Properties(ui: &Ui) -> Html {
     let player = &ui.player;

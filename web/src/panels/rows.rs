@@ -1,5 +1,8 @@
-//! A list of any length: scrolled by wheel, touch and keys, with only the rows in
-//! sight in the page.
+//! Virtualized list: only the visible rows are in the DOM, and a spacer gives the scroll bar its
+//! full range.
+//!
+//! Call [`use_list`] to learn how many rows fit, build those rows, and then call
+//! [`use_scroll_sync`].
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -10,28 +13,28 @@ use yew::prelude::*;
 use crate::browser::Resized;
 use raftworks_view::rows::Rows;
 
-/// Below the last row. Without it a list at its end is moved by the browser whenever there
-/// is more room for it, as when a sentence above gets shorter, and that looks as if the
-/// reader had scrolled.
+/// Padding below the last row, in CSS pixels.
+///
+/// Without it, the browser moves a fully scrolled list whenever its container grows, for example
+/// when the caption above gets shorter. That would be mistaken for scrolling by the user.
 const BELOW_PX: f64 = 120.0;
 
-/// A list, as its component sees it.
+/// DOM references and scroll state of a virtualized list.
 pub(crate) struct List {
-    /// What scrolls.
+    /// The scrolling container.
     pub place: NodeRef,
-    /// What is as high as the whole list.
+    /// The spacer element, which is as tall as all rows together.
     whole: NodeRef,
-    /// The first row that the reader scrolled to; none to follow the playhead.
+    /// First visible row, if the user has scrolled. `None` follows the playhead.
     pub first: UseStateHandle<Option<u64>>,
-    /// How many rows fit.
+    /// Number of rows that fit in the container.
     pub count: u64,
     row_px: f64,
-    /// Where the list was scrolled to from here, so that the reader's own scrolling
-    /// can be told from it.
+    /// Last known scroll offset, used to distinguish programmatic scrolling from the user's.
     set_to: Rc<Cell<f64>>,
 }
 
-/// A list of rows of this height.
+/// Creates the state for a list whose rows are `row_px` CSS pixels tall.
 #[hook]
 pub(crate) fn use_list(row_px: f64) -> List {
     let (place, whole) = (use_node_ref(), use_node_ref());
@@ -44,7 +47,7 @@ pub(crate) fn use_list(row_px: f64) -> List {
             let element = place.cast::<Element>();
             let watch = element.and_then(|element| {
                 Resized::watch(&element, move |_, height| {
-                    // Those that fit, and one that may be there in part.
+                    // One extra row may be partly visible.
                     count.set((height / row_px).floor().max(1.0) as u64 + 1);
                 })
             });
@@ -62,7 +65,7 @@ pub(crate) fn use_list(row_px: f64) -> List {
 }
 
 impl List {
-    /// The list when it has so many rows.
+    /// Returns the list's geometry for `total` rows.
     pub(crate) fn rows(&self, total: u64) -> Rows {
         Rows {
             total,
@@ -71,14 +74,14 @@ impl List {
         }
     }
 
-    /// The rows in sight, and the room for those that are not. Call it last.
+    /// Wraps the visible rows in the spacer element. Call this last.
     pub(crate) fn scrolled(&self, shown: Html) -> Html {
         html! {
             <div class="rows-whole" ref={self.whole.clone()}><div class="rows-shown">{ shown }</div></div>
         }
     }
 
-    /// What the reader scrolls to.
+    /// Returns a handler that updates the first visible row when the user scrolls.
     pub(crate) fn onscroll(&self, total: u64) -> Callback<Event> {
         let rows = self.rows(total);
         let (first, set_to) = (self.first.clone(), Rc::clone(&self.set_to));
@@ -93,8 +96,10 @@ impl List {
         })
     }
 
-    /// Puts the scroll bar where the rows in sight are, unless the reader has just
-    /// scrolled: that will be heard of.
+    /// Resizes the spacer and moves the scroll bar to the rendered rows.
+    ///
+    /// Leaves the scroll bar alone if the user has just scrolled, because that scroll event is
+    /// still to come.
     fn settle(&self, total: u64, shown_first: u64) {
         let Some(place) = self.place.cast::<Element>() else {
             return;
@@ -116,8 +121,8 @@ impl List {
     }
 }
 
-/// Keeps the scroll bar with the rows in sight. The second half of [`use_list`], for
-/// when the rows are known.
+/// Keeps the scroll bar in sync with the rendered rows. Call it after [`use_list`], once the rows
+/// are known.
 #[hook]
 pub(crate) fn use_settled(list: &List, total: u64, first: u64) {
     let again = List {

@@ -1,4 +1,4 @@
-//! Saves the picture of this moment as a file, for slides and documents.
+//! Exports the current state as an SVG or PNG image, for slides and documents.
 
 use raftworks_labs::crdt::view as crdt;
 use raftworks_sim::Time;
@@ -12,10 +12,10 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, HtmlImageElement};
 use crate::browser;
 use crate::player::Player;
 
-/// How large the file is, in CSS pixels; a picture of pixels has twice as many.
+/// Width and height of the image, in CSS pixels. PNG files have twice this resolution.
 const SIZE: (f64, f64) = (1_200.0, 800.0);
 
-/// Saves it.
+/// Renders `subject` at the playhead and downloads it in the given format.
 pub(crate) fn save_picture(player: &Player, subject: Subject, file: File) {
     let svg = player.with(|run, head| {
         let now = Time(head.time_us);
@@ -44,7 +44,7 @@ pub(crate) fn save_picture(player: &Player, subject: Subject, file: File) {
     }
 }
 
-/// Lets the browser paint it.
+/// Rasterizes an SVG document in the browser and downloads it as a PNG file.
 fn paint(svg: &str) {
     let Some(document) = browser::document() else {
         return;

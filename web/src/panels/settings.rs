@@ -1,4 +1,4 @@
-//! The options of Raft, each with its consequence beside it.
+//! Form for the Raft options, each shown with its consequence.
 
 use yew::prelude::*;
 
@@ -10,7 +10,7 @@ use raftworks_view::settings::timer_warning;
 use raftworks_view::t;
 use raftworks_view::words;
 
-/// All options.
+/// The options panel.
 #[component]
 pub(crate) fn SettingsForm(ui: &Ui) -> Html {
     let view = use_view(&ui.player, Pace::Calm, (), |(), run, _| {
@@ -32,7 +32,8 @@ pub(crate) fn SettingsForm(ui: &Ui) -> Html {
                     { for options.iter().enumerate().map(|(place, option)| html! {
                         <div class="setting" key={option.control.key.clone()}>
                             <ControlRow ui={ui.clone()} control={option.control.clone()} beside={*beside} />
-                            // Of several of one kind, the first one says what they are good for.
+                            // Show the description only for the first of several options with the
+                            // same purpose.
                             if place == 0 || options[place - 1].purpose != option.purpose {
                                 <p class="quiet">{ option.purpose }</p>
                             }
@@ -44,7 +45,7 @@ pub(crate) fn SettingsForm(ui: &Ui) -> Html {
     }
 }
 
-/// Whether what is switched happens now, or from the start beside this run.
+/// Renders the toggle between applying changes now and rerunning from the start on a new branch.
 pub(crate) fn when(beside: &UseStateHandle<bool>) -> Html {
     html! {
         <div class="when">

@@ -1,5 +1,5 @@
-//! The values that each server has, and what clients were told: a line for each server, as in
-//! the logs.
+//! The state machine panel: key-value data and client sessions, with one row per server as in the
+//! log table.
 
 use yew::prelude::*;
 
@@ -13,7 +13,7 @@ use raftworks_view::state::{CellView, RowView, ServerView, state};
 use raftworks_view::t;
 use raftworks_view::words;
 
-/// The values on all servers.
+/// Compares the state machines of all servers.
 #[component]
 pub(crate) fn State(props: &SelectingProps) -> Html {
     let view = use_view(&props.player, Pace::Calm, (), |(), run, _| state(run));
@@ -41,7 +41,7 @@ pub(crate) fn State(props: &SelectingProps) -> Html {
     }
 }
 
-/// A column for each key or client.
+/// Renders a table with one row per server and one column per key or client.
 fn table(props: &SelectingProps, servers: &[ServerView], columns: &[RowView]) -> Html {
     html! {
         <div class="table-scroll" tabindex="0" role="group" aria-label={t!("panel-state")}>

@@ -1,5 +1,4 @@
-//! The dialog of traces: opening one, saving the run that is played as one, and what
-//! came of it.
+//! The trace dialog: imports a trace, exports the current run as one, and shows the results.
 
 use raftworks_sim::trace::{Judgement, Verdict};
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
@@ -13,21 +12,20 @@ use crate::ui::{button, button_if, use_words};
 use raftworks_view::t;
 use raftworks_view::words;
 
-/// What is shown of a trace.
+/// Selector for the element that shows an imported trace.
 const SHOWN: &str = "[data-part=trace-outcome], [data-part=traces] > [data-part=observed]";
 
-/// Properties of [`Traces`].
+/// Properties of [`TraceDialog`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct TracesProps {
-    /// The player.
     pub player: Player,
-    /// The work, which outlives the dialog.
+    /// Import and export state, which outlives the dialog.
     pub tracing: Tracing,
     /// Closes the dialog.
     pub close: Callback<()>,
 }
 
-/// The dialog.
+/// The trace dialog component.
 #[component]
 pub(crate) fn Traces(props: &TracesProps) -> Html {
     use_words(&props.player);
@@ -35,7 +33,7 @@ pub(crate) fn Traces(props: &TracesProps) -> Html {
     use_effect_with(props.tracing.clone(), move |tracing| {
         let again = update.clone();
         tracing.show(Some(Callback::from(move |()| again.force_update())));
-        // What changed between the first drawing and now.
+        // Catch up on changes between the first render and this subscription.
         update.force_update();
         let tracing = tracing.clone();
         move || tracing.show(None)
@@ -48,7 +46,7 @@ pub(crate) fn Traces(props: &TracesProps) -> Html {
     use_effect_with(is_shown, |is_shown| {
         let document = browser::document().filter(|_| *is_shown);
         let shown = document.and_then(|it| it.query_selector(SHOWN).ok().flatten());
-        // What had the focus is gone, and keys shall move the playhead.
+        // The focused form is gone. Focus the result, so that keys move its playhead.
         if let Some(shown) = shown {
             browser::focus(&shown);
             if let Some(dialog) = shown.closest("dialog").ok().flatten() {
@@ -84,7 +82,7 @@ pub(crate) fn Traces(props: &TracesProps) -> Html {
     }
 }
 
-/// Where a trace comes from, or goes to.
+/// Renders the import and export form.
 fn form(props: &TracesProps, state: &State, field: &NodeRef) -> Html {
     let idle = !matches!(state, State::Reading(..) | State::Writing(..));
     let save = {
@@ -118,7 +116,7 @@ fn form(props: &TracesProps, state: &State, field: &NodeRef) -> Html {
     }
 }
 
-/// How far it is, and what is said when it is done.
+/// Renders the progress bar, or the message after saving or cancelling.
 fn status(state: &State, tracing: &Tracing) -> Html {
     let (percent, said) = match state {
         State::Reading(percent, lines) => (percent, t!("trace-reading", lines)),
@@ -140,7 +138,7 @@ fn status(state: &State, tracing: &Tracing) -> Html {
     }
 }
 
-/// What came of a trace of ours.
+/// Renders the result of replaying a Raftworks trace.
 fn own_trace(props: &TracesProps, own: &Own) -> Html {
     let replay = &own.replay;
     let go = {
@@ -174,7 +172,7 @@ fn own_trace(props: &TracesProps, own: &Own) -> Html {
     }
 }
 
-/// The table of claims. A line where one is violated is a way to there.
+/// Renders the verdict for each invariant. Clicking a violation calls `go` with its line number.
 pub(super) fn claims(judgements: &[Judgement], go: &Callback<u64>) -> Html {
     html! {
         <section class="claims" data-part="claims">
@@ -219,7 +217,7 @@ fn claim(judgement: &Judgement, go: &Callback<u64>) -> Html {
     }
 }
 
-/// Reads the file that was chosen.
+/// Returns a handler that imports the selected file.
 fn choose(props: &TracesProps) -> Callback<Event> {
     let tracing = props.tracing.clone();
     Callback::from(move |event: Event| {
@@ -228,7 +226,7 @@ fn choose(props: &TracesProps) -> Callback<Event> {
         if let Some(file) = file {
             tracing.wish(Wish::Read(Source::File(file)));
         }
-        // The same file can be chosen again.
+        // Reset the input, so that selecting the same file again fires another `change` event.
         if let Some(input) = input {
             input.set_value("");
         }

@@ -1,5 +1,6 @@
-//! Reading a trace, and writing one, in slices between the frames, whether the dialog is
-//! open or not. What came of it is kept until the next.
+//! Imports and exports traces in time slices, so that the page stays responsive.
+//!
+//! A task continues when the dialog is closed, and its result is kept until the next task starts.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -17,72 +18,72 @@ use raftworks_view::trace::Trace;
 use raftworks_view::trace::reader::{Found, MAX_FILE_BYTES, Reader, Refusal};
 use raftworks_view::words;
 
-/// How long a slice may take, in milliseconds.
+/// Time budget of one slice, in milliseconds.
 const SLICE_MS: f64 = 8.0;
-/// So many bytes of a file are fetched at once.
+/// Number of bytes read from a file at a time.
 const CHUNK_BYTES: u64 = 1 << 18;
 
-/// The work with traces; clones are the same one.
+/// Shared handle to the trace import and export state.
 #[derive(Clone)]
 pub(crate) struct Tracing(Rc<Inner>);
 
 struct Inner {
     player: Player,
-    /// Another number means that the work before is to stop.
+    /// ID of the current task. A task stops when it sees that the ID has changed.
     turn: Cell<u64>,
     state: RefCell<State>,
     wish: RefCell<Option<Wish>>,
-    /// Who shows it; nobody while the dialog is closed.
+    /// Called when the state changes. `None` while the dialog is closed.
     shown: RefCell<Option<Callback<()>>>,
 }
 
-/// How it stands.
+/// Progress or result of the latest task.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) enum State {
-    /// Nothing was opened.
+    /// No trace is open.
     Nothing,
-    /// So many percent of a trace were read, and so many lines.
+    /// Importing: percent done and lines read.
     Reading(u64, u64),
-    /// So many percent of a run were written, and so many events.
+    /// Exporting: percent done and events written.
     Writing(u64, u64),
-    /// The reader cancelled it.
+    /// The user cancelled the task.
     Stopped,
-    /// It could not be done.
+    /// The task failed.
     Refused(Refusal),
-    /// So many events were saved.
+    /// An export of this many events succeeded.
     Saved(u64),
-    /// A trace of ours was replayed, and is played.
+    /// A Raftworks trace was replayed and loaded into the player.
     Own(Rc<Own>),
-    /// A trace of another program was read.
+    /// A trace of another implementation was imported.
     Other(Rc<Trace>),
 }
 
-/// What came of a trace of ours.
+/// Result of importing a Raftworks trace.
 #[derive(PartialEq, Debug)]
 pub(crate) struct Own {
-    /// What came of replaying it.
+    /// Comparison of the replayed run with the trace.
     pub replay: Replay,
-    /// What became of each claim.
+    /// Verdict for each invariant.
     pub judgements: Vec<Judgement>,
-    /// What the trace says itself, when the run differs.
+    /// The recorded trace, if the replay diverged from it.
     pub trace: Option<Rc<Trace>>,
-    /// The events that it is about, as the player knows them.
+    /// Player generation of the replayed run.
     generation: u64,
 }
 
-/// Where a trace comes from.
+/// Input to import a trace from.
 pub(crate) enum Source {
-    /// A file.
+    /// A selected or dropped file.
     File(File),
-    /// A text that was pasted.
+    /// Pasted text.
     Text(String),
 }
 
-/// What a reader wants. It is begun by the dialog of traces, which is fetched by then.
+/// A queued task, which the trace dialog starts once it has loaded.
 pub(crate) enum Wish {
-    /// Read this trace. One of ours is played then.
+    /// Imports a trace. A Raftworks trace is then loaded into the player.
     Read(Source),
-    /// Save the run that is played, with everything that was simulated.
+    /// Exports all simulated events of the current run.
     Save,
 }
 
@@ -112,7 +113,7 @@ impl PartialEq for Tracing {
 }
 
 impl Tracing {
-    /// For this player.
+    /// Creates an idle handle for `player`.
     pub(crate) fn new(player: Player) -> Tracing {
         Tracing(Rc::new(Inner {
             player,
@@ -123,7 +124,7 @@ impl Tracing {
         }))
     }
 
-    /// How it stands. What came of a run that is not played any more is of no use.
+    /// Returns the current state. A replay result expires once the player has a different run.
     pub(crate) fn state(&self) -> State {
         match &*self.0.state.borrow() {
             State::Own(own) if own.generation != self.0.player.generation() => State::Nothing,
@@ -131,28 +132,28 @@ impl Tracing {
         }
     }
 
-    /// Tells somebody of what changes, or nobody again.
+    /// Sets or clears the callback for state changes.
     pub(crate) fn show(&self, shown: Option<Callback<()>>) {
         *self.0.shown.borrow_mut() = shown;
     }
 
-    /// Stops what is being done.
+    /// Cancels the current task.
     pub(crate) fn cancel(&self) {
         self.begin(State::Stopped);
     }
 
-    /// Lets go of what was opened.
+    /// Discards the open trace.
     pub(crate) fn close(&self) {
         self.begin(State::Nothing);
     }
 
-    /// Wants something of the dialog.
+    /// Queues a task, replacing any that is already queued.
     pub(crate) fn wish(&self, wish: Wish) {
         *self.0.wish.borrow_mut() = Some(wish);
         self.tell();
     }
 
-    /// Begins what is wanted, if anything is.
+    /// Starts the queued task, if any.
     pub(crate) fn fulfil(&self) {
         let wish = self.0.wish.take();
         match wish {
@@ -206,7 +207,7 @@ impl Tracing {
         self.set(state);
     }
 
-    /// Ends what was being done. Says which turn it is now.
+    /// Cancels the current task, sets the state, and returns the next task ID.
     fn begin(&self, state: State) -> u64 {
         let turn = self.0.turn.get() + 1;
         self.0.turn.set(turn);
@@ -226,7 +227,8 @@ impl Tracing {
         }
     }
 
-    /// Tells how far it is and rests. Says whether it goes on.
+    /// Publishes progress and yields to the browser. Returns `false` if the task has been
+    /// cancelled.
     async fn slice(&self, turn: u64, state: State) -> bool {
         if self.0.turn.get() == turn {
             self.set(state);
@@ -240,7 +242,7 @@ fn percent(done: u64, all: u64) -> u64 {
     (done * 100).checked_div(all).unwrap_or(100).min(100)
 }
 
-/// Reads a trace to its end; nothing when that was cancelled.
+/// Reads a whole trace. Returns `None` if the task is cancelled.
 async fn read(tracing: &Tracing, turn: u64, source: Source) -> Option<Result<Found, Refusal>> {
     let size = source.len();
     if size > MAX_FILE_BYTES {
@@ -273,8 +275,8 @@ async fn read(tracing: &Tracing, turn: u64, source: Source) -> Option<Result<Fou
     (tracing.0.turn.get() == turn).then(|| reader.finish())
 }
 
-/// Writes the run that is played; nothing when that was cancelled. The text, and how
-/// many events it has.
+/// Serializes the current run, and returns the text and its number of events. Returns `None` if the
+/// task is cancelled.
 async fn write(tracing: &Tracing, turn: u64) -> Option<Result<(String, u64), Refusal>> {
     let player = &tracing.0.player;
     let (run, until, events) = player.with(|run, _| {

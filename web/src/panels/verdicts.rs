@@ -10,11 +10,10 @@ use raftworks_view::{t, words};
 /// Properties of [`Verdicts`].
 #[derive(Properties, PartialEq)]
 pub(crate) struct VerdictsProps {
-    /// The player.
     pub player: Player,
 }
 
-/// All verdicts.
+/// Shows the results of all whole-run checks.
 #[component]
 pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     let view = use_view(&props.player, Pace::Calm, (), |(), run, _| {
@@ -48,7 +47,7 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     }
 }
 
-/// What the clients' history came to.
+/// Renders the linearizability result for the client history.
 fn clients(player: &Player, view: &Linear) -> Html {
     let broken = view.told == raftworks_sim::Told::NotLinearizable;
     html! {
@@ -66,7 +65,7 @@ fn clients(player: &Player, view: &Linear) -> Html {
     }
 }
 
-/// Goes to the moment after an event.
+/// Renders a button that seeks to just after an event.
 fn moment(player: &Player, event: u64) -> Html {
     let player = player.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
@@ -92,7 +91,7 @@ fn recovered(view: &Recovery) -> Html {
     }
 }
 
-/// What of one kind happened, and what did not.
+/// Renders the coverage of one category: the cases that occurred and those that did not.
 fn coverage(group: &Exercised) -> Html {
     let (seen, missing) = (group.seen.len(), group.missing.len());
     html! {

@@ -1,4 +1,5 @@
-//! A request with a key and a value of the reader's own, to any server.
+//! Form for sending a read, write or compare-and-set with the user's own key and value to any
+//! server.
 
 use raftworks_sim::{Action, ReadMode, Selector, ServerId};
 use raftworks_view::Selection;
@@ -9,7 +10,7 @@ use yew::prelude::*;
 
 use crate::ui::Ui;
 
-/// What a client can ask for.
+/// Kind of client request.
 #[derive(Clone, Copy, PartialEq)]
 enum RequestKind {
     Write,
@@ -17,7 +18,7 @@ enum RequestKind {
     CompareAndSet,
 }
 
-/// All of it.
+/// All request kinds, in menu order.
 const ALL: [RequestKind; 6] = [
     RequestKind::Write,
     RequestKind::Read(ReadMode::Index),
@@ -38,7 +39,7 @@ fn label(asks: RequestKind) -> &'static str {
     }
 }
 
-/// The form, where a client or a server is looked at.
+/// The request form. Renders nothing unless a server or the user's own client is selected.
 #[component]
 pub(crate) fn Write(ui: &Ui) -> Html {
     let asks = use_state_eq(|| RequestKind::Write);
@@ -91,7 +92,7 @@ pub(crate) fn Write(ui: &Ui) -> Html {
     }
 }
 
-/// What is typed, or what stands there in grey.
+/// Returns the value of an input, or its placeholder if it is empty.
 fn typed(field: &NodeRef) -> String {
     let input = field.cast::<HtmlInputElement>();
     let text = input.map(|input| (input.value(), input.placeholder()));

@@ -1,5 +1,7 @@
-//! Branches: what the reader does in the past starts one and keeps the future;
-//! the same seed with one switch different is one, too.
+//! Branching of runs.
+//!
+//! Acting in the past forks a new branch and keeps the old future in the previous one. Rerunning
+//! the same seed with a different setting also creates a branch.
 
 use std::sync::Arc;
 
@@ -14,17 +16,17 @@ use raftworks_view::t;
 use raftworks_view::tree::{Branch, SavedRun, Tree};
 use raftworks_view::verdicts::{Recovery, RecoveryEnd, recovery};
 
-/// The most characters of a branch's name.
+/// Maximum length of a branch name, in characters.
 const MOST_NAME: usize = 40;
 
-/// Branches.
+/// Branch management.
 impl Player {
-    /// Looks at the tree of branches.
+    /// Calls `f` with the branch tree.
     pub fn with_tree<T>(&self, look: impl FnOnce(&Tree<SavedRun>) -> T) -> T {
         look(&self.0.tree.borrow())
     }
 
-    /// Whoever acts in the past gets a branch of their own.
+    /// Forks a new branch if the playhead is before the last simulated event.
     pub(super) fn branch_off(&self, name: String) {
         let run = self.0.run.borrow();
         if run.moment() >= run.frontier() {
@@ -44,13 +46,15 @@ impl Player {
         }
     }
 
-    /// All branches as text, for when the page is loaded anew; nothing where there is only one.
+    /// Serializes all branches, so that they survive a page reload. Returns `None` if there is only
+    /// one.
     pub fn save_branches(&self) -> Option<String> {
         let played = self.stored(&self.0.run.borrow());
         self.with_tree(|tree| (tree.branches().len() > 1).then(|| tree.save(&played)))
     }
 
-    /// Has the branches again that were saved, where one of them is played.
+    /// Restores branches from [`Player::save_branches`], provided that the current run is one of
+    /// them.
     pub fn restore_branches(&self, saved: &str) {
         let played = self.stored(&self.0.run.borrow());
         if let Some(tree) = Tree::read(saved, &played) {
@@ -59,8 +63,8 @@ impl Player {
         }
     }
 
-    /// Whether a link leads to a run that is here already; the branch that it ends in is
-    /// played then.
+    /// Switches to the branch whose actions match `link`, if there is one. Returns whether the
+    /// active branch then has the link's scenario and seed.
     pub(super) fn find_branch(&self, link: &Link) -> bool {
         let is_of = |source: &Source, run: &Run| *source == link.source && run.seed() == link.seed;
         let is_whole =
@@ -79,7 +83,7 @@ impl Player {
         self.with(|run, _| is_of(&self.0.source.borrow(), run))
     }
 
-    /// Plays another branch, at the same time.
+    /// Switches to another branch, keeping the simulated time.
     pub fn switch_branch(&self, id: u32) {
         let now = self.head().time_us;
         let playing = self.stored(&self.0.run.borrow());
@@ -90,7 +94,7 @@ impl Player {
         }
     }
 
-    /// Calls a branch something else. A name without letters changes nothing.
+    /// Renames a branch. A blank name is ignored.
     pub fn rename_branch(&self, id: u32, name: &str) {
         let name = name.trim();
         if !name.is_empty() {
@@ -102,22 +106,24 @@ impl Player {
         }
     }
 
-    /// Forgets a branch that is not played.
+    /// Deletes an inactive branch.
     pub fn remove_branch(&self, id: u32) {
         self.0.tree.borrow_mut().remove(id);
         self.touch();
     }
 
-    /// Plays the same seed and the same actions from another start, up to the same time,
-    /// as a branch of this name. Actions keep their time: what they are in the count of
-    /// events may be different.
+    /// Reruns the same seed and actions with a changed setup, up to the current time, on a new
+    /// branch.
+    ///
+    /// Actions keep their simulated times, so their event indexes may change. Returns an error if
+    /// `change` cannot be applied to the scenario.
     pub fn restart_with(&self, change: SetupChange, name: String) -> Result<(), ParseError> {
         let scenario = self.with(|run, _| change.apply(run.scenario()))?;
         self.play_beside(scenario, shorten(name));
         Ok(())
     }
 
-    /// Plays another scenario with the same seed and actions, up to the same time.
+    /// Runs `scenario` on a new branch with the current seed and actions, up to the current time.
     fn play_beside(&self, scenario: Scenario, name: String) {
         let now = self.head().time_us;
         let run = self.0.run.borrow();
@@ -135,20 +141,20 @@ impl Player {
         self.seek_time(now);
     }
 
-    /// Plays another scenario from its beginning, as a branch: what was played is kept.
+    /// Opens `scenario` at its start on a new branch, keeping the current run.
     pub fn play_apart(&self, scenario: Scenario, name: &str) {
         let source = Source::Text(scenario.to_string());
         self.play_source_apart(scenario, source, name);
     }
 
-    /// The same with one of the page's own scenarios.
+    /// Opens a built-in scenario at its start on a new branch, keeping the current run.
     pub fn open_apart(&self, file: &'static ScenarioFile) {
         if let Ok(scenario) = Scenario::parse(file.text()) {
             self.play_source_apart(scenario, Source::Shipped(file.key), file.title());
         }
     }
 
-    /// Goes back to what was played before the present branch, and forgets that.
+    /// Deletes the active branch and returns to its parent. Does nothing on the root branch.
     pub fn leave_branch(&self) {
         let before = self.with_tree(|tree| Some((tree.current(), tree.get(tree.current())?.fork?)));
         let Some((left, fork)) = before else { return };
@@ -162,12 +168,12 @@ impl Player {
         }
     }
 
-    /// Whether what is played is an application, in two worlds.
+    /// Returns whether the current scenario runs an application for the Raft vs. CRDTs lab.
     pub fn plays_application(&self) -> bool {
         self.with(|run, _| run.scenario().cluster.application.is_some())
     }
 
-    /// Goes back to what was played before an application, whatever was done in it.
+    /// Returns to the run that preceded the application, deleting the branches on the way.
     pub fn leave_application(&self) {
         for _ in 0..self.with_tree(|tree| tree.branches().len()) {
             if self.plays_application() {
@@ -190,8 +196,10 @@ impl Player {
         self.follow_run();
     }
 
-    /// Heals a core for good, as a branch, whose run is then played from here; says
-    /// whether it will recover.
+    /// Starts the recovery phase on a new branch, permanently healing a quorum, and returns whether
+    /// the cluster will recover.
+    ///
+    /// No branch is created if no quorum can be healed.
     pub fn settle(&self) -> Recovery {
         let at = Time(self.head().time_us);
         let run = self.0.run.borrow();
@@ -205,7 +213,7 @@ impl Player {
         found
     }
 
-    /// Another run is played from now on.
+    /// Replaces the current run, its source and its redo stack.
     fn play_instead(&self, other: SavedRun) {
         self.next_generation();
         *self.0.run.borrow_mut() = other.run;
@@ -213,8 +221,10 @@ impl Player {
         *self.0.undone.borrow_mut() = other.undone;
     }
 
-    /// A player of another branch that has no frames of its own: it goes where
-    /// it is told to go. Nothing for a branch that does not exist.
+    /// Creates a passive player for an inactive branch. It has no frame loop and is moved by
+    /// [`Player::sync_mirror`].
+    ///
+    /// Returns `None` if there is no such branch.
     pub fn mirror(&self, id: u32) -> Option<Player> {
         let stored =
             self.with_tree(|tree| tree.get(id).and_then(|branch| branch.stored.clone()))?;
@@ -224,7 +234,7 @@ impl Player {
         Some(mirror)
     }
 
-    /// As a mirror: goes to this time and shows it.
+    /// Seeks a mirror player to a simulated time and redraws its views immediately.
     pub fn reflect(&self, time_us: u64) {
         let before = self.with(|run, _| (run.moment(), run.frontier()));
         self.0.run.borrow_mut().seek_time(Time(time_us));
@@ -352,7 +362,7 @@ pub(super) mod tests {
         player.leave_branch();
         assert_eq!((digest(&player), player.head().time_us), (own, 2_000_000));
         assert_eq!(player.with_tree(|tree| tree.branches().len()), 1);
-        // There is nothing to go back to.
+        // Leaving the root branch does nothing.
         player.leave_branch();
         assert_eq!(digest(&player), own);
     }

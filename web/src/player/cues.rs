@@ -1,13 +1,14 @@
-//! Sentences that a room says itself, and that are no events of the run: time waits for them as
-//! it does for those of a scenario.
+//! Cues: captions that a tab supplies itself, and that are not events of the run.
+//!
+//! Playback waits for the user to read a cue, as it does for a scenario's captions.
 
 use super::Player;
 
-/// When each begins, in virtual microseconds, and how long it takes to read, in milliseconds.
+/// Cues as pairs of simulated start time in microseconds and reading time in milliseconds.
 #[derive(Default)]
 pub(super) struct Cues {
     all: Vec<(u64, f64)>,
-    /// Which one stands, and for how long it has.
+    /// Start time of the current cue, and the milliseconds for which it has been displayed.
     standing: (u64, f64),
 }
 
@@ -20,7 +21,8 @@ impl Cues {
         self.all.iter().map(|it| it.0).rfind(|at| *at < now_us)
     }
 
-    /// Time passes on the reader's clock. Says up to where that of the run may.
+    /// Adds `wall_ms` to the current cue's display time. Returns the simulated time that playback
+    /// must not pass, if any.
     pub(super) fn spend(&mut self, now_us: u64, wall_ms: f64) -> Option<u64> {
         let &(since, needs_ms) = self.all.iter().rfind(|it| it.0 <= now_us)?;
         if self.standing.0 != since {
@@ -32,7 +34,7 @@ impl Cues {
 }
 
 impl Player {
-    /// From now on, these are the room's own sentences, in order.
+    /// Replaces the cues, given as `(start_us, reading_ms)` pairs sorted by start time.
     pub fn set_cues(&self, all: Vec<(u64, f64)>) {
         self.0.cues.borrow_mut().all = all;
     }

@@ -7,12 +7,12 @@ use crate::browser;
 const FIRST_RETRY_DELAY_MS: u32 = 500;
 const MAX_RETRY_DELAY_MS: u32 = 4_000;
 
-/// Numbers of unfinished downloads.
+/// Counts of unfinished downloads.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 pub struct Downloads {
-    /// All unfinished downloads.
+    /// Number of unfinished downloads.
     pub pending: u32,
-    /// Those that have failed at least once.
+    /// Number of unfinished downloads that have failed at least once.
     pub retrying: u32,
 }
 

@@ -1,5 +1,8 @@
-//! The frame loop: wall-clock time becomes events, views are told, and what
-//! moves is written. It asks for the next frame only when there is something to do.
+//! The frame loop.
+//!
+//! Each frame converts the elapsed wall-clock time to simulated time, runs the events that are due,
+//! notifies change listeners and calls frame subscribers. Another frame is requested only if there
+//! is more to do.
 
 use std::rc::Rc;
 
@@ -9,17 +12,18 @@ use super::{FrameSink, MAX_EVENTS, Pace, Player};
 use crate::browser;
 use raftworks_view::pace;
 
-/// Script time that one frame may spend on simulating, in milliseconds.
+/// Time budget for simulating in one frame, in milliseconds.
 const SIMULATION_BUDGET_MS: f64 = 4.0;
-/// How many frames' script times are kept.
+/// Number of frame time samples kept.
 const KEPT_FRAMES: usize = 600;
-/// While playing, calm views are told at most this often, in milliseconds.
+/// Minimum interval between notifications of throttled listeners during playback, in milliseconds.
 const CALM_INTERVAL_MS: f64 = 100.0;
-/// How many of them are told in one frame.
+/// Number of throttled listeners notified per frame during playback.
 const CALM_TURNS: usize = 2;
 
 impl Player {
-    /// Tells the views of this player and draws, without a frame.
+    /// Draws immediately instead of on the next frame. If `changed` is set, notifies the listeners
+    /// first.
     pub(super) fn show_now(&self, changed: bool) {
         if changed {
             self.0.changed.set(true);
@@ -28,13 +32,14 @@ impl Player {
         self.draw();
     }
 
-    /// Something discrete changed: tell the views with the next frame.
+    /// Records a discrete change and requests a frame to notify the listeners.
     pub(super) fn touch(&self) {
         self.0.changed.set(true);
         self.request_frame();
     }
 
-    /// The words are others now: tells all views at once, whatever their pace.
+    /// Notifies all listeners immediately, regardless of their update rate. Call this after a
+    /// language change.
     pub fn say_anew(&self) {
         let listeners = self.0.changes.borrow();
         let all: Vec<_> = listeners.iter().map(|l| l.callback.clone()).collect();
@@ -91,14 +96,16 @@ impl Player {
         self.measure(started);
     }
 
-    /// Simulates up to the new time, as far as one frame's budget goes. What
-    /// happens does not depend on where frames fall.
+    /// Advances the simulation by `by_us` microseconds, stopping early at a caption or when the
+    /// frame budget is spent.
+    ///
+    /// The events of the run do not depend on where the frame boundaries fall.
     pub(super) fn advance(&self, by_us: f64, started: f64) {
         let target = self.0.time_us.get() + by_us;
         let mut run = self.0.run.borrow_mut();
         let mut steps = 0_u32;
         while run.next_time().is_some_and(|time| time.0 as f64 <= target) {
-            // A sentence stands until it was read, whatever comes next.
+            // Do not replace a caption before its reading time has elapsed.
             if self.0.reading.holds_before(&run) {
                 let next = run.next_time().map_or(target, |time| time.0 as f64);
                 self.0.time_us.set(next.min(target));
@@ -139,14 +146,14 @@ impl Player {
         }
     }
 
-    /// Tells the views what changed. Calm ones take turns while time passes, a
-    /// few in each frame, so that no frame has to render all of them.
+    /// Notifies change listeners. During playback, throttled listeners are spread over several
+    /// frames, so that no frame has to re-render all views.
     fn tell(&self, time_ms: f64) {
         let changed = self.0.changed.take();
         let playing = self.0.playing.get();
         let elapsed = time_ms - self.0.last_calm_ms.get();
         let calm_due = self.0.calm_due.get() || changed;
-        // Whoever waits for a turn gets it before there is another round.
+        // Finish the current round first, so that no listener starves.
         let is_round_over = self.0.calm_queue.borrow().is_empty();
         let calm = calm_due && (!playing || (elapsed >= CALM_INTERVAL_MS && is_round_over));
         self.0.calm_due.set(calm_due && !calm);
@@ -187,7 +194,7 @@ impl Player {
         }
     }
 
-    /// Lets those who asked write what moves.
+    /// Calls all frame subscribers.
     fn draw(&self) {
         let sinks: Vec<FrameSink> = {
             let sinks = self.0.sinks.borrow();
@@ -199,18 +206,18 @@ impl Player {
         }
     }
 
-    /// Draws with the next frame, although nothing changed in the run.
+    /// Requests a redraw on the next frame, even if the run has not changed.
     pub fn animate(&self) {
         self.request_frame();
     }
 
-    /// Draws once more: elements appeared that were not there before.
+    /// Redraws immediately, for example to position newly mounted elements.
     pub fn redraw(&self) {
         self.draw();
     }
 
-    /// Notes down this frame's script time when the views have rendered, which
-    /// they do right after it.
+    /// Records this frame's script time. The measurement is deferred to include the rendering that
+    /// Yew does right after the frame callback.
     fn measure(&self, started: f64) {
         let weak = Rc::downgrade(&self.0);
         browser::soon(move || {

@@ -1,15 +1,15 @@
-//! Going to the events that the reader finds interesting.
+//! Seeks to notable events: elections, leader changes, commits, actions, violations and captions.
 
 use raftworks_sim::{Brief, Marks, Time};
 
 use super::Player;
 use raftworks_view::t;
 
-/// How far the next interesting event may be from here, or from the scenario's end: where
-/// all goes well, nothing comes for hours.
+/// Maximum simulated time to search beyond the playhead or the scenario's end, whichever is later.
+/// A healthy cluster can go hours without a notable event.
 const MOST_AHEAD_US: u64 = 5_000_000;
 
-/// What a newcomer follows; answers to clients come too often.
+/// Returns whether an event is worth stopping at. Client responses are too frequent to count.
 fn is_interesting(brief: &Brief) -> bool {
     let elections = Marks::ELECTION | Marks::LEADER | Marks::STEP_DOWN;
     brief
@@ -17,10 +17,10 @@ fn is_interesting(brief: &Brief) -> bool {
         .has(elections | Marks::COMMIT | Marks::ACTION | Marks::VIOLATION | Marks::SAID)
 }
 
-/// Going to what is interesting.
+/// Seeking to notable events.
 impl Player {
-    /// Goes to the moment after the next interesting event, or tells that there is none
-    /// soon.
+    /// Pauses and seeks to just after the next notable event. Shows a notice if there is none
+    /// within the lookahead limit.
     pub fn next_interesting(&self) {
         self.0.playing.set(false);
         let found = self.with(|run, head| {
@@ -31,7 +31,7 @@ impl Player {
             known.or_else(|| {
                 let from = run.scenario().until.0.max(head.time_us);
                 let last = Time(from + MOST_AHEAD_US);
-                // What is simulated in vain is forgotten: the run would look longer than it is.
+                // Search on a fork, so that an unsuccessful search does not lengthen the run.
                 let mut ahead = run.fork();
                 ahead.seek(run.frontier());
                 while ahead.next_time().is_some_and(|time| time <= last) {
@@ -50,7 +50,7 @@ impl Player {
         }
     }
 
-    /// Goes to the moment after the interesting event before this one.
+    /// Pauses and seeks to just after the previous notable event, or to the start if there is none.
     pub fn previous_interesting(&self) {
         self.0.playing.set(false);
         let found = self.with(|run, _| {

@@ -1,4 +1,6 @@
-//! The questions of a scenario: what the reader answered, and where time stops to ask.
+//! Interactive prompts in a scenario: questions, bets and invitations to perform an action.
+//!
+//! Stores the user's answers and decides where playback pauses for them.
 
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;
@@ -8,22 +10,23 @@ use raftworks_sim::{ServerId, World};
 
 use super::Player;
 
-/// What the player knows of questions.
+/// The user's answers and bets in the current run.
 #[derive(Default)]
 pub(super) struct Questions {
-    /// The reader's choice, by question. A question is the scenario's own value:
-    /// it is the same one whenever the run comes by.
+    /// Index of the chosen answer for each question. Questions are compared by pointer, which stays
+    /// the same when the run passes one again.
     answers: RefCell<Vec<(Arc<Question>, usize)>>,
-    /// On whom the reader bet, by the number of the text that asked.
+    /// The server that the user bet on, by caption number.
     bets: RefCell<Vec<(u32, ServerId)>>,
-    /// Whether the reader can do what a scenario invites them to do, as in *Learn* and embeds.
+    /// Whether playback waits for bets and invited actions, as in the Learn tab and in embeds.
     invites: Cell<bool>,
-    /// Whether the scenario does by itself what the reader is asked to do next.
+    /// Whether the user skipped the current invitation, so that the scenario performs the action
+    /// itself.
     shows: Cell<bool>,
 }
 
 impl Questions {
-    /// Another run begins.
+    /// Clears all answers and bets for a new run.
     pub(super) fn forget(&self) {
         self.answers.borrow_mut().clear();
         self.bets.borrow_mut().clear();
@@ -38,8 +41,8 @@ impl Questions {
         known.map(|&(_, choice)| choice)
     }
 
-    /// Whether time has to stop here, where the scenario last said something
-    /// else at `before`: it asks, or lets the reader bet.
+    /// Returns whether playback should pause because a new caption has an unanswered question or
+    /// bet. `before` is the previous caption number.
     pub(super) fn stop(&self, world: &World, before: Option<u32>) -> bool {
         let Some(caption) = world.caption() else {
             return false;
@@ -61,7 +64,8 @@ impl Questions {
         asks || (bets && self.invites.get())
     }
 
-    /// Whether the next thing to happen is what the reader is asked to do.
+    /// Returns whether playback should pause because the next event is an action that the user is
+    /// invited to perform.
     pub(super) fn stop_for_invitation(&self, world: &World) -> bool {
         self.invites.get() && !self.shows.get() && world.invitation().is_some()
     }
@@ -73,9 +77,9 @@ impl Questions {
     }
 }
 
-/// Questions.
+/// Questions, bets and invitations.
 impl Player {
-    /// From now on, time waits for what the reader is invited to do, or goes on without them.
+    /// Sets whether playback waits for the user to place bets and perform invited actions.
     pub fn set_inviting(&self, invites: bool) {
         self.0.questions.invites.set(invites);
     }
@@ -85,12 +89,12 @@ impl Player {
         self.with(|run, _| self.0.questions.is_unanswered(run.world()))
     }
 
-    /// What the reader answered to a question.
+    /// Returns the index of the user's answer to a question, if any.
     pub fn answer(&self, question: &Arc<Question>) -> Option<usize> {
         self.0.questions.answer(question)
     }
 
-    /// The reader answers; the first answer counts.
+    /// Records an answer. Only the first answer to each question counts.
     pub fn set_answer(&self, question: &Arc<Question>, choice: usize) {
         if self.answer(question).is_none() {
             let mut answers = self.0.questions.answers.borrow_mut();
@@ -100,12 +104,12 @@ impl Player {
         self.touch();
     }
 
-    /// On whom the reader bet when this text asked.
+    /// Returns the server that the user bet on at the caption with this number.
     pub fn bet(&self, number: u32) -> Option<ServerId> {
         self.0.questions.bet(number)
     }
 
-    /// The reader bets on a server, and time goes on; the first bet counts.
+    /// Records a bet for the current caption and resumes playback. Only the first bet counts.
     pub fn set_bet(&self, server: ServerId) {
         let number = self.with(|run, _| run.world().caption().map(|caption| caption.number));
         if let Some(number) = number.filter(|number| self.bet(*number).is_none()) {
@@ -115,7 +119,7 @@ impl Player {
         self.play();
     }
 
-    /// The reader wants to see it without betting or doing anything.
+    /// Skips the current bet or invitation and resumes playback.
     pub fn just_show(&self) {
         self.0.questions.shows.set(true);
         self.0.reading.watch();
@@ -127,7 +131,7 @@ impl Player {
 mod tests {
     use super::*;
 
-    /// A player of a scenario that invites its reader to do something.
+    /// Returns a player whose scenario invites the user to crash a server.
     fn player() -> Player {
         let text = "servers 3\nuntil 3s\nat 100ms say \"Crash one.\"\nthen invite crash followers\n\
                     then after 50ms say \"Two are left.\"\n";
@@ -136,7 +140,7 @@ mod tests {
         player
     }
 
-    /// Plays for half a minute, and says whether the second sentence came.
+    /// Plays about 30 seconds of frames, and returns whether the second caption was reached.
     fn goes_on(player: &Player) -> bool {
         for frame in 1..2_000 {
             player.frame(f64::from(frame) * 16.0);

@@ -1,8 +1,8 @@
-//! Time waits for the reader: a sentence stands as long as it takes to read it.
+//! Caption pacing: keeps each caption on screen long enough to be read.
 //!
-//! The run is known ahead, so that the speed between two sentences follows from that, at the
-//! reading pace. At any other speed time stops before the next sentence until this one was
-//! read.
+//! The run is deterministic, so the time of the next caption is known in advance. At the reading
+//! rate, the speed is chosen so that the next caption arrives just as the current one has been
+//! read. At a fixed speed, playback stalls before the next caption until then.
 
 use std::cell::Cell;
 
@@ -14,19 +14,19 @@ use raftworks_view::told;
 use super::Player;
 use crate::browser;
 
-/// How long what follows from a reader's bet or action is to be seen at least.
+/// Minimum time for which the effect of the user's bet or action is shown, in milliseconds.
 const WATCHING_MS: f64 = 5_000.0;
 
-/// What is known of the sentence that stands.
+/// Pacing state for the current caption.
 pub(super) struct Reading {
-    /// How long it still takes to read it, in milliseconds.
+    /// Remaining reading time, in milliseconds.
     left_ms: Cell<f64>,
-    /// How long it takes at least until the next one comes, in milliseconds.
+    /// Minimum wall-clock time until the next caption, in milliseconds.
     least_ms: Cell<f64>,
-    /// The number of the event that is the next sentence, once it was looked for.
+    /// Event index of the next caption, once the lookahead has found it.
     next: Cell<Option<u64>>,
     is_known: Cell<bool>,
-    /// Virtual seconds per second up to there.
+    /// Speed until the next caption, in simulated seconds per real second.
     speed: Cell<f64>,
 }
 
@@ -43,7 +43,7 @@ impl Default for Reading {
 }
 
 impl Reading {
-    /// Nothing is left to read: another run, or the reader went elsewhere.
+    /// Clears the remaining reading time and the lookahead, for a new run or position.
     pub(super) fn forget(&self) {
         self.left_ms.set(0.0);
         self.least_ms.set(1_000.0);
@@ -52,13 +52,13 @@ impl Reading {
         self.speed.set(DEFAULT_SPEED);
     }
 
-    /// The reader bet on something, or did it, and watches now.
+    /// Resets the pacing and gives the user time to watch the effect of a bet or action.
     pub(super) fn watch(&self) {
         self.forget();
         self.least_ms.set(WATCHING_MS);
     }
 
-    /// A sentence begins to stand.
+    /// Starts the reading time of the current caption.
     pub(super) fn begin(&self, run: &Run) {
         self.forget();
         if let Some(caption) = run.world().caption() {
@@ -67,7 +67,8 @@ impl Reading {
         }
     }
 
-    /// Looks for the next sentence, unless that was done and it is still to come.
+    /// Finds the next caption and computes the speed for reaching it, unless the cached result is
+    /// still valid.
     pub(super) fn look_ahead(&self, run: &Run) {
         let has_passed = self.next.get().is_some_and(|next| next < run.moment());
         if self.is_known.replace(true) && !has_passed {
@@ -80,31 +81,31 @@ impl Reading {
         self.speed.set(speed);
     }
 
-    /// Time passes on the reader's clock.
+    /// Subtracts elapsed wall-clock time from the remaining reading time.
     pub(super) fn spend(&self, wall_ms: f64) {
         self.left_ms.set((self.left_ms.get() - wall_ms).max(0.0));
     }
 
-    /// Whether the next event would take a sentence away that is still being read.
+    /// Returns whether the next event would replace a caption that still has reading time left.
     pub(super) fn holds_before(&self, run: &Run) -> bool {
         self.left_ms.get() > 0.0 && self.next.get() == Some(run.moment())
     }
 }
 
-/// How fast time passes.
+/// Playback rate and caption navigation.
 impl Player {
-    /// What the reader chose.
+    /// Returns the selected playback rate.
     pub fn pace(&self) -> Pace {
         self.0.pace.get()
     }
 
-    /// Another pace.
+    /// Sets the playback rate.
     pub fn set_pace(&self, pace: Pace) {
         self.0.pace.set(pace);
         self.touch();
     }
 
-    /// Virtual seconds per second, now.
+    /// Returns the effective speed, in simulated seconds per real second.
     pub(super) fn speed(&self) -> f64 {
         match self.0.pace.get() {
             Pace::Reading => self.0.reading.speed.get(),
@@ -112,18 +113,18 @@ impl Player {
         }
     }
 
-    /// Whether time stands still until the sentence was read.
+    /// Returns whether playback is stalled until the current caption has been read.
     pub fn waits(&self) -> bool {
         let playing = self.0.playing.get();
         playing && self.with(|run, _| self.0.reading.holds_before(run))
     }
 
-    /// The reader went to another moment: what stands there is read from the beginning.
+    /// Restarts the reading time of the current caption, after a seek.
     pub(super) fn read_anew(&self) {
         self.0.reading.begin(&self.0.run.borrow());
     }
 
-    /// Goes to the next sentence of the scenario, or to the next event when there is none.
+    /// Pauses and seeks to the next caption or cue. Steps by one event if there is none.
     pub fn next_sentence(&self) {
         let next = self.with(|run, _| until_next_sentence(run));
         let cue = self.0.cues.borrow().after(self.head().time_us);
@@ -140,7 +141,7 @@ impl Player {
         }
     }
 
-    /// Goes to the sentence before, or to the first one.
+    /// Pauses and seeks to the previous caption or cue, if there is one.
     pub fn previous_sentence(&self) {
         self.0.playing.set(false);
         let before = self.with(|run, _| {
@@ -157,7 +158,8 @@ impl Player {
         }
     }
 
-    /// The reader has watched this for so long already, in milliseconds.
+    /// Advances playback as if it had already been running for `seen_ms` milliseconds, stopping at
+    /// the next caption.
     pub fn catch_up(&self, seen_ms: f64) {
         self.0.reading.look_ahead(&self.0.run.borrow());
         self.0.reading.spend(seen_ms);
@@ -165,7 +167,7 @@ impl Player {
         self.advance(by_us, browser::now_ms());
     }
 
-    /// The reader has read it: time goes on.
+    /// Skips the remaining reading time of the current caption.
     pub fn go_on_reading(&self) {
         self.0.reading.left_ms.set(0.0);
         self.touch();
@@ -176,7 +178,8 @@ impl Player {
 mod tests {
     use super::*;
 
-    /// Plays a text with frames of 16 ms, and tells how long each sentence stood.
+    /// Plays a scenario in 16 ms frames, and returns each caption with its display time in
+    /// milliseconds.
     fn stood(text: &str, pace: Pace) -> Vec<(String, f64)> {
         let player = Player::new();
         player.open_text(text).unwrap();
@@ -185,7 +188,7 @@ mod tests {
         let mut stood: Vec<(String, f64)> = Vec::new();
         let mut now_ms = 0.0;
         while player.head().time_us < until && now_ms < 600_000.0 {
-            // Questions stop time.
+            // Resume after each question.
             if !player.head().playing {
                 player.play();
             }
@@ -228,7 +231,7 @@ mod tests {
         player.next_sentence();
         player.play();
         player.catch_up(875.0);
-        // Half of what it takes to read, and so half of the way.
+        // Half of the reading time covers half of the distance to the next caption.
         assert_eq!(player.head().time_us, 150_000);
         player.catch_up(60_000.0);
         assert_eq!(player.head().time_us, 200_000);

@@ -10,11 +10,11 @@ use raftworks_sim::Run;
 use super::{MAX_EVENTS, Player};
 use crate::browser;
 
-/// Events that are replayed at once, however slow the machine is. Most links need fewer.
+/// Number of events replayed synchronously, however slow the machine is. Most links need fewer.
 const IMMEDIATE_EVENTS: u64 = 5_000;
-/// Script time of one slice, in milliseconds.
+/// Time budget of one slice, in milliseconds.
 pub(crate) const SLICE_MS: f64 = 30.0;
-/// Events between two looks at the clock.
+/// Number of events between checks of the time budget.
 const BATCH_EVENTS: u64 = 64;
 
 /// The point at which a replay ends.

@@ -1,5 +1,7 @@
-//! Looking for events: the reader writes a line, the player searches in slices and
-//! goes to the next match or the one before.
+//! Incremental event search.
+//!
+//! The run is scanned in slices, so that the page stays responsive. A request for the next or
+//! previous match stays pending until the scan has reached it, and may extend the run.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -9,59 +11,59 @@ use crate::browser::Turns;
 use raftworks_view::query::{QueryError, read};
 use raftworks_view::search::Scan;
 
-/// How much work one slice does: a few milliseconds.
+/// Work units per scan slice, which amount to a few milliseconds.
 const SLICE: u64 = 150_000;
-/// How many events a slice simulates when nothing was found so far.
+/// Number of new events simulated per slice while looking for the next match.
 const SLICE_EVENTS: u64 = 1_500;
-/// The most events that are simulated to find the next match.
+/// Maximum number of new events simulated to find the next match.
 const PATIENCE: u64 = 100_000;
 
-/// Where the reader wants to go as soon as it is found.
+/// A seek that waits for the scan to find its target.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Wish {
-    /// To the next match after this moment; so many events were simulated for it.
+    /// To the next match: the starting position, and the number of events simulated for it so far.
     Next(u64, u64),
-    /// To the match before this moment.
+    /// To the last match before this position.
     Previous(u64),
 }
 
-/// What the player knows of searching.
+/// State of the event search.
 #[derive(Default)]
 pub(super) struct Search {
     line: RefCell<Rc<str>>,
     error: RefCell<Option<QueryError>>,
     scan: RefCell<Option<Scan>>,
-    /// Which events the scan is about.
+    /// Player generation that the scan belongs to.
     generation: Cell<u64>,
     shown: Cell<bool>,
     stopped: Cell<bool>,
     wish: Cell<Option<Wish>>,
     turns: Turns,
-    /// Searches on, once somebody has searched: by a pointer, so that only those who do
-    /// fetch what judges events.
+    /// Runs one slice; set by the first search. The function pointer keeps the query evaluator out
+    /// of the initial download.
     slice: Cell<Option<fn(&Player)>>,
 }
 
-/// How a search stands.
+/// Status of the event search, for display.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct SearchView {
-    /// The line.
+    /// The query text.
     pub line: Rc<str>,
-    /// Why it cannot be read.
+    /// The parse error, if the query is invalid.
     pub error: Option<QueryError>,
-    /// Whether something is looked for.
+    /// Whether there is a valid, non-empty query.
     pub active: bool,
-    /// How many events were found.
+    /// Number of matches so far.
     pub found: usize,
-    /// How much of the run is judged, in percent.
+    /// Percentage of the run's events that have been scanned.
     pub percent: u64,
-    /// Whether it goes on.
+    /// Whether the scan is unfinished and has not been stopped.
     pub goes_on: bool,
 }
 
-/// Searching.
+/// Event search.
 impl Player {
-    /// How the search stands.
+    /// Returns the status of the search.
     pub fn search(&self) -> SearchView {
         let search = &self.0.search;
         let scan = search.scan.borrow();
@@ -77,13 +79,13 @@ impl Player {
         }
     }
 
-    /// Looks at the events that were found; nothing while nothing is looked for.
+    /// Calls `f` with the indexes of the matching events, or with `None` if no search is active.
     pub fn with_matches<T>(&self, look: impl FnOnce(Option<&[u32]>) -> T) -> T {
         let scan = self.0.search.scan.borrow();
         look(scan.as_ref().map(Scan::matches))
     }
 
-    /// Looks for something else. What cannot be read is told, and finds nothing.
+    /// Starts a new search. An invalid query matches nothing, and its error appears in the status.
     pub fn set_search(&self, line: &str) {
         let search = &self.0.search;
         *search.line.borrow_mut() = line.into();
@@ -100,32 +102,32 @@ impl Player {
         self.slice();
     }
 
-    /// Somebody sees the matches, or nobody does: then nothing is searched.
+    /// Sets whether the results are on screen. Hidden results are only updated for a pending seek.
     pub fn show_search(&self, shown: bool) {
         self.0.search.shown.set(shown);
         self.go_on_searching();
     }
 
-    /// Stops a search where it is. What was found stays.
+    /// Stops the scan, keeping the matches found so far.
     pub fn stop_search(&self) {
         self.0.search.stopped.set(true);
         self.0.search.wish.set(None);
         self.touch();
     }
 
-    /// Goes on with a search that was stopped.
+    /// Resumes a stopped scan.
     pub fn resume_search(&self) {
         self.0.search.stopped.set(false);
         self.slice();
     }
 
-    /// Goes to the moment after the next match.
+    /// Seeks to just after the next match, once the scan has found it.
     pub fn next_match(&self) {
         let moment = self.with(|run, _| run.moment());
         self.wish(Wish::Next(moment, 0));
     }
 
-    /// Goes to the moment after the match before this one.
+    /// Seeks to just after the previous match, once the scan has found it.
     pub fn previous_match(&self) {
         let moment = self.with(|run, _| run.moment());
         self.wish(Wish::Previous(moment));
@@ -147,7 +149,8 @@ impl Player {
         }
     }
 
-    /// Searches on when there is something to search and somebody to see it.
+    /// Schedules another slice if there is work left and either the results are visible or a seek
+    /// is pending.
     pub(super) fn go_on_searching(&self) {
         let search = &self.0.search;
         let wanted = search.shown.get() || search.wish.get().is_some();
@@ -166,8 +169,7 @@ impl Player {
         }
     }
 
-    /// Does a part of the search, and goes where the reader wants to be if that is
-    /// known by now.
+    /// Scans one slice, and completes the pending seek if its target is now known.
     fn slice(&self) {
         let search = &self.0.search;
         let mut scan = search.scan.borrow_mut();
@@ -186,7 +188,7 @@ impl Player {
             }
             Wish::Next(moment, _) => {
                 let found = scan_now.after(moment);
-                // Nothing between here and there is unknown.
+                // The scan runs in order, so no nearer match can turn up later.
                 found.map(Some)
             }
             Wish::Previous(_) => None,
@@ -208,7 +210,8 @@ impl Player {
         self.go_on_searching();
     }
 
-    /// Nothing was found so far: lets the run go on for a while.
+    /// Extends the run to look for more matches. Seeks back to `moment` if the run ends or the
+    /// limit is reached.
     fn simulate_for(&self, moment: u64, simulated: u64) {
         let search = &self.0.search;
         let mut run = self.0.run.borrow_mut();
@@ -240,7 +243,7 @@ mod tests {
         player
     }
 
-    /// Slices until nothing is wished for and all is judged.
+    /// Runs slices until the scan is complete and no seek is pending.
     fn finish(player: &Player) {
         for _ in 0..10_000 {
             let search = player.search();
@@ -294,7 +297,7 @@ mod tests {
         player.next_match();
         finish(&player);
         assert!(player.with(|run, _| run.moment()) > end && kind(&player) == "commit");
-        // And one that never comes.
+        // A match that never occurs.
         let here = player.with(|run, _| run.moment());
         player.set_search("kind:snapshot-taken");
         player.next_match();

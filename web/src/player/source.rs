@@ -1,4 +1,4 @@
-//! What is played: scenarios, texts, links, and what the reader does.
+//! Loads scenarios, links and embeds into the player, and applies the user's actions to the run.
 
 use std::sync::Arc;
 
@@ -14,16 +14,16 @@ use raftworks_view::t;
 use raftworks_view::tree::Tree;
 use raftworks_view::{scenarios, words};
 
-/// Why something that the reader asked for did not happen.
+/// Reason why a user's action was not performed.
 pub enum Refused {
-    /// It cannot be read.
+    /// The action could not be parsed.
     Unread(ParseError),
-    /// It would change nothing.
+    /// The simulator skipped the action, because it would have no effect.
     Skipped(Skipped),
 }
 
 impl Refused {
-    /// The same, in words.
+    /// Returns a localized error message.
     pub fn told(&self) -> String {
         match self {
             Refused::Unread(error) => words::problem(error),
@@ -32,8 +32,8 @@ impl Refused {
     }
 }
 
-/// Whether the scenario cannot go on as it was written once this is done: somebody disturbs
-/// the cluster who was not asked to.
+/// Returns whether the actions derail the scenario's script, by disturbing the cluster in a way
+/// that it did not invite.
 fn takes_over(world: &World, actions: &[Action]) -> bool {
     let disturbs = |action: &Action| {
         let is_harmless =
@@ -43,9 +43,9 @@ fn takes_over(world: &World, actions: &[Action]) -> bool {
     world.has_script() && actions.iter().any(disturbs)
 }
 
-/// What is played.
+/// Loading runs and performing actions.
 impl Player {
-    /// Opens one of the page's own scenarios, at its beginning.
+    /// Opens a built-in scenario at its start. An unknown key is ignored.
     pub fn open_scenario(&self, key: &str) {
         let Some(file) = scenarios::find(key) else {
             return;
@@ -59,7 +59,7 @@ impl Player {
         }
     }
 
-    /// Opens a text that the reader brought. On an error nothing changes.
+    /// Parses and opens a scenario. On a parse error, the player is unchanged.
     pub fn open_text(&self, text: &str) -> Result<(), ParseError> {
         let scenario = Scenario::parse(text)?;
         let seed = scenario.seed;
@@ -68,7 +68,8 @@ impl Player {
         Ok(())
     }
 
-    /// Opens a share link, paused at its moment. On an error nothing changes.
+    /// Opens a share link, paused at the linked position. If the link is invalid, the player is
+    /// unchanged.
     pub fn open_link(&self, fragment: &str) -> Result<(), LinkError> {
         self.open_moment(link::decode(fragment)?)
     }
@@ -77,9 +78,9 @@ impl Player {
         let run = link.unplayed_run()?;
         self.cancel_replay();
         self.0.playing.set(false);
-        // Whoever goes back finds their other branches as they left them.
+        // Keep the other branches when the user navigates back to a link into the same tree.
         let mut tree = self.find_branch(&link);
-        // And an application is played beside their own cluster.
+        // Open an application on a new branch, to preserve the user's own run.
         let has_own = !self.plays_application() && self.with(|own, _| own.frontier() > 0);
         if !tree && has_own && run.scenario().cluster.application.is_some() {
             self.play_apart(Scenario::clone(run.scenario()), &run.scenario().title);
@@ -111,23 +112,22 @@ impl Player {
         self.read_anew();
     }
 
-    /// Whether the playhead is still where a link put it, at the very time of a caption.
+    /// Returns whether the playhead is still where a link put it, exactly at the time of a caption.
     pub fn is_at_linked_caption(&self, run: &Run) -> bool {
         let caption_us = run.world().caption().map(|caption| caption.time.0);
         self.0.linked.get() == Some((self.generation(), run.moment()))
             && caption_us == Some(self.head().time_us)
     }
 
-    /// Opens a run that was made elsewhere, of a scenario with this text, paused at its
-    /// moment.
+    /// Opens an existing run, paused at its current position. `text` is the source of its scenario.
     pub fn open_run(&self, text: String, run: Run) {
         self.0.playing.set(false);
         self.open(Source::of(text), run);
     }
 
-    /// Opens what the address of an embed asks for.
+    /// Opens the scenario or link of an embed, and applies its settings.
     pub fn open_embed(&self, embed: &Embed) {
-        // What is opened here was read when the address was.
+        // Errors can be ignored: the link or text was validated when the URL was decoded.
         match (&embed.link, &embed.source) {
             (Some(link), _) => drop(self.open_moment(link.clone())),
             (_, Source::Shipped(key)) => self.open_scenario(key),
@@ -163,7 +163,7 @@ impl Player {
         });
     }
 
-    /// Starts the scenario over, with another seed or the same.
+    /// Restarts the scenario with the given seed, or with the current one if `seed` is `None`.
     pub fn restart(&self, seed: Option<u64>) {
         let run = self.0.run.borrow();
         let seed = seed.unwrap_or(run.seed());
@@ -190,14 +190,14 @@ impl Player {
         self.touch();
     }
 
-    /// Does something to the cluster, now. What came after this moment is kept
-    /// as a branch.
+    /// Performs an action at the playhead. Any later events are kept in a separate branch.
     pub fn act(&self, action: Action) {
         self.act_all(vec![action]);
     }
 
-    /// Does several things at once. Where nothing of it could be done, that is told. Whoever
-    /// disturbs the cluster unasked takes over from the scenario.
+    /// Performs several actions at the playhead, and shows a notice if all of them are skipped.
+    ///
+    /// An uninvited action that disturbs the cluster stops the scenario's script.
     pub fn act_all(&self, actions: Vec<Action>) {
         let Some(first) = actions.first() else {
             return;
@@ -220,11 +220,11 @@ impl Player {
         if let Some(why) = refused.filter(|_| count > 0 && done == 0) {
             self.notify(move || words::why_skipped(&why));
         }
-        // Whoever acts has read what stands there.
+        // A user who acts has finished reading the caption.
         self.0.reading.watch();
     }
 
-    /// Why the latest action could not be done.
+    /// Returns the reason why the last event was skipped, if it was an action.
     fn skipped(&self) -> Option<Skipped> {
         self.with(|run, _| match run.world().last_event().map(|e| &e.kind) {
             Some(EventKind::Acted { skipped, .. }) => skipped.clone(),
@@ -232,7 +232,7 @@ impl Player {
         })
     }
 
-    /// Does something, in the run that is played.
+    /// Applies an action to the current run without forking a branch.
     pub(super) fn act_here(&self, action: Action) {
         let at = Time(self.0.time_us.get() as u64);
         self.0.run.borrow_mut().act(at, action);
@@ -241,14 +241,14 @@ impl Player {
         self.touch();
     }
 
-    /// Does something, now, and tells when it was refused.
+    /// Performs an action at the playhead. Returns an error if the simulator skips it.
     pub fn try_action(&self, action: Action) -> Result<(), Refused> {
         self.act(action);
         self.skipped()
             .map_or(Ok(()), |why| Err(Refused::Skipped(why)))
     }
 
-    /// The name of the page's own scenario that is played.
+    /// Returns the key of the current scenario, if it is a built-in one.
     pub fn scenario_key(&self) -> Option<&'static str> {
         match &*self.0.source.borrow() {
             Source::Shipped(key) => Some(key),
@@ -256,7 +256,7 @@ impl Player {
         }
     }
 
-    /// The text of the scenario that is played.
+    /// Returns the source text of the current scenario.
     pub fn scenario_text(&self) -> String {
         match &*self.0.source.borrow() {
             Source::Shipped(key) => scenarios::find(key).map_or("", |f| f.text()).to_owned(),
@@ -264,14 +264,14 @@ impl Player {
         }
     }
 
-    /// The address that shows this moment, anywhere.
+    /// Returns a share link that reproduces the current run and position.
     pub fn link(&self) -> String {
         let (run, source) = (self.0.run.borrow(), self.0.source.borrow().clone());
         let link = Link::to(&run, source, self.0.time_us.get() as u64);
         browser::address_with(&link::encode(&link))
     }
 
-    /// Opens what the address says, or tells what is wrong with it.
+    /// Opens the share link in a URL fragment. Returns a notice for the user if it is invalid.
     pub fn open_fragment(&self, fragment: &str) -> Result<(), Notice> {
         let opened = self.open_link(fragment);
         opened.map_err(|error| Box::new(move || words::link_refused(&error)) as Notice)

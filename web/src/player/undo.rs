@@ -1,5 +1,4 @@
-//! Undo and redo: actions are taken out of the run, and put back where they were. Each branch has
-//! its own.
+//! Undo and redo of the user's actions. Each branch has its own redo stack.
 
 use raftworks_sim::Action;
 use raftworks_view::link::{self, Link};
@@ -8,8 +7,9 @@ use raftworks_view::t;
 use super::Player;
 
 impl Player {
-    /// Takes the last action before this moment out of the run, and stands still there.
-    /// Where the run goes on with other actions after this moment, it is kept as a branch.
+    /// Removes the last action before the playhead from the run, and pauses at that point.
+    ///
+    /// If there are actions after the playhead, the original run is kept in a separate branch.
     pub fn undo(&self) {
         let (last, has_later) = self.with(|run, _| {
             let actions = run.actions();
@@ -23,7 +23,7 @@ impl Player {
         }
         let mut run = self.0.run.borrow_mut();
         let taken = run.take_back();
-        // With what the reader did, the scenario gets its turn back.
+        // If the action stopped the scenario's script, undo that as well.
         let took_over = run
             .actions()
             .last()
@@ -40,7 +40,7 @@ impl Player {
         }
     }
 
-    /// Puts back what was undone last, where it was.
+    /// Reapplies the most recently undone action at its original position, and pauses there.
     pub fn redo(&self) {
         let Some(action) = self.0.undone.borrow_mut().pop() else {
             return;
@@ -59,7 +59,9 @@ impl Player {
         self.read_anew();
     }
 
-    /// What can be redone, for when the page is loaded anew: the link to the run that has it all.
+    /// Serializes the redo stack, so that it survives a page reload. Returns `None` if it is empty.
+    ///
+    /// The result is a share link to the run with all undone actions reapplied.
     pub fn save_undone(&self) -> Option<String> {
         let undone = self.0.undone.borrow();
         let mut whole = self.with(|run, _| Link::to(run, self.0.source.borrow().clone(), 0));
@@ -67,7 +69,8 @@ impl Player {
         (!undone.is_empty()).then(|| link::encode(&whole))
     }
 
-    /// Can redo that again, if it was undone in the run that is played.
+    /// Restores a stack from [`Player::save_redo_stack`], provided that it belongs to the current
+    /// run.
     pub fn restore_undone(&self, saved: &str) {
         let (Ok(whole), run) = (link::decode(saved), self.0.run.borrow()) else {
             return;

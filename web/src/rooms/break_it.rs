@@ -1,7 +1,7 @@
-//! *Break it*: take a rule of Raft away, and see what it was for.
+//! The "Break it" tab: disables one Raft rule to show the failure that it prevents.
 //!
-//! The known example of the rule plays at once, beside what the reader played. Other ways to
-//! fail are looked for from the reader's own cluster, by workers, while the page goes on.
+//! A known counterexample plays immediately, on a new branch. Meanwhile, Web Workers fuzz the
+//! user's own cluster for another way to fail.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -30,23 +30,23 @@ use crate::ui::icons::{Icon, icon};
 use crate::ui::words::Words;
 use crate::ui::{Ui, use_view};
 
-/// How long it takes until the harm is done, in seconds of the reader's.
+/// Wall-clock playback time until the violation, in seconds.
 const SECONDS: f64 = 6.0;
 
 /// Properties of [`BreakIt`].
 #[derive(Properties, PartialEq)]
 struct BreakItProps {
     ui: Ui,
-    /// What went wrong, while time stands still.
+    /// The counterexample, while playback is paused.
     account: Option<Rc<Broken>>,
 }
 
-/// The room.
+/// Renders the tab.
 pub(crate) fn room(ui: &Ui, account: Option<Rc<Broken>>) -> Html {
     html! { <BreakIt ui={ui.clone()} {account} /> }
 }
 
-/// The rules, or what comes of it that one is missing.
+/// Shows the list of rules, or the consequences of the one that is disabled.
 #[component]
 fn BreakIt(props: &BreakItProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
@@ -57,7 +57,7 @@ fn BreakIt(props: &BreakItProps) -> Html {
         )
     });
     let (missing, playing) = *view;
-    // Which rule was put back, and in which run: in any other it means nothing.
+    // The re-enabled rule, and the player generation for which that is valid.
     let put_back = use_state(|| None::<(Rule, u64)>);
     let holds = put_back.filter(|(_, run)| *run == playing);
     let take = ui.run.reform(Command::TakeAway);
@@ -84,7 +84,7 @@ fn BreakIt(props: &BreakItProps) -> Html {
     }
 }
 
-/// The same run with the rule: what is said, and where to go from there.
+/// Renders the caption and buttons for the rerun with the rule enabled again.
 fn with_it(ui: &Ui, rule: Rule, again: Callback<MouseEvent>, all: Callback<MouseEvent>) -> Html {
     html! {
         <>
@@ -101,7 +101,7 @@ fn with_it(ui: &Ui, rule: Rule, again: Callback<MouseEvent>, all: Callback<Mouse
     }
 }
 
-/// For whoever took the rule away in a chapter.
+/// Renders a button back to the tutorial, if the user disabled the rule from a chapter.
 fn to_the_course(ui: &Ui) -> Html {
     let is_chapter =
         |run: &SavedRun| matches!(run.source, Source::Shipped(key) if chapter(key).is_some());
@@ -119,7 +119,7 @@ fn to_the_course(ui: &Ui) -> Html {
     }
 }
 
-/// Goes back to what the reader played before a rule was taken away.
+/// Switches back to the branch that was active before a rule was disabled.
 fn go_back(player: &Player) {
     player.set_pace(raftworks_view::pace::Pace::Reading);
     if let Some(branch) = before(player) {
@@ -127,7 +127,7 @@ fn go_back(player: &Player) {
     }
 }
 
-/// Plays the same run with the rule, beside what the reader played.
+/// Plays the same scenario with `rule` enabled, on a new branch of the user's original run.
 fn play_with(player: &Player, rule: Rule) {
     let mut scenario = player.with(|run, _| Scenario::clone(run.scenario()));
     let off = Order::Act(Action::Switch(Setting::Rule(rule, false)));
@@ -144,12 +144,12 @@ fn play_with(player: &Player, rule: Rule) {
     player.set_playing(!browser::prefers_reduced_motion());
 }
 
-/// Takes a rule away: plays the known run that fails without it.
+/// Plays the known counterexample for disabling `rule`.
 pub(crate) fn take_away(player: &Player, rule: Rule) {
     play(player, example(rule), rule);
 }
 
-/// The branch that the reader played before a rule was taken away.
+/// Returns the nearest ancestor branch in which all rules are enabled.
 fn before(player: &Player) -> Option<u32> {
     player.with_tree(|tree| {
         let mut branch = tree.get(tree.current())?;
@@ -163,8 +163,9 @@ fn before(player: &Player) -> Option<u32> {
     })
 }
 
-/// Plays a scenario in which harm is done for lack of a rule, so that it comes in a few
-/// seconds, however long the run takes. Who wants no motion sees it at once.
+/// Plays a counterexample on a new branch, at a speed that reaches the violation in a few seconds.
+///
+/// If the user prefers reduced motion, seeks straight to the violation.
 fn play(player: &Player, text: &str, rule: Rule) {
     let Ok(mut scenario) = Scenario::parse(text) else {
         return;
@@ -175,7 +176,7 @@ fn play(player: &Player, text: &str, rule: Rule) {
     let last = account.as_ref().and_then(|account| account.steps.last());
     let (event, time_us) = last.map_or((0, scenario.until.0), |step| (step.event, step.time_us));
     if failure_without(rule).is_some() {
-        // What comes after the harm would only take room on the bar of time.
+        // End soon after the violation. The rest would only take up space on the timeline.
         scenario.until = Time(time_us / 1_000 * 6 / 5 * 1_000 + 1_000);
         scenario.expectations.clear();
     }
@@ -188,14 +189,14 @@ fn play(player: &Player, text: &str, rule: Rule) {
     }
 }
 
-/// Properties of [`Rules`].
+/// Properties of [`RuleList`].
 #[derive(Properties, PartialEq)]
 struct RulesProps {
     ui: Ui,
     take: Callback<Rule>,
 }
 
-/// All rules by group, and a field to find one by what it says or prevents.
+/// Lists the rules by group, with a search field that matches their names and descriptions.
 #[component]
 fn Rules(props: &RulesProps) -> Html {
     let ui = &props.ui;
@@ -257,33 +258,34 @@ fn Rules(props: &RulesProps) -> Html {
     }
 }
 
-/// Properties of [`Missing`].
+/// Properties of [`DisabledRule`].
 #[derive(Properties, PartialEq)]
 struct MissingProps {
     ui: Ui,
     rule: Rule,
     account: Option<Rc<Broken>>,
-    /// The rule was put back, and the same plays with it.
+    /// Called when the scenario is rerun with the rule enabled again.
     put_back: Callback<Rule>,
 }
 
-/// How the search for another way stands.
+/// State of the search for another counterexample.
 enum Search {
-    /// It goes on.
+    /// The workers are searching.
     Works {
-        /// They end with it.
+        /// Dropping this terminates the workers.
         _workers: WorkerPool,
-        /// What each of them has tried, or nothing when it has given up.
+        /// Number of runs that each worker has tried, or `None` once it has given up.
         tried: Vec<Option<u64>>,
     },
-    /// It found this scenario, while the reader watched the known example.
+    /// The background search found this scenario, which has not been played yet.
     Found(String),
-    /// There is none that is found easily.
+    /// All workers gave up.
     Failed,
 }
 
 impl Search {
-    /// What a worker says. The text of what it found, if it did.
+    /// Handles a progress message from a worker. Returns the scenario text if it found a
+    /// counterexample.
     fn hear(&mut self, worker: usize, news: CounterexampleProgress) -> Option<String> {
         let Search::Works { tried, .. } = self else {
             return None;
@@ -301,7 +303,7 @@ impl Search {
     }
 }
 
-/// What comes of it that a rule is missing.
+/// Shows the consequences of a disabled rule, and searches for other counterexamples.
 #[component]
 fn Missing(props: &MissingProps) -> Html {
     let (ui, player, rule) = (&props.ui, &props.ui.player, props.rule);
@@ -349,7 +351,7 @@ fn Missing(props: &MissingProps) -> Html {
             let mut state = search.borrow_mut();
             let found = state.as_mut().and_then(|search| search.hear(worker, news));
             if let Some(text) = found {
-                // Nobody asked for the first search: what is being read stays.
+                // The first search starts automatically, so its result must not interrupt the user.
                 let is_asked_for = *turn.borrow() > 1;
                 *state = (!is_asked_for).then(|| Search::Found(text.clone()));
                 drop(state);

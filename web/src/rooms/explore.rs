@@ -1,5 +1,7 @@
-//! *Explore*: do anything to the cluster. Tabs read the run while the picture stays in
-//! sight; below them is what is selected, with the questions that matter.
+//! The Explore tab, a sandbox in which the user can do anything to the cluster.
+//!
+//! Panels inspect the run while the cluster view stays visible. Below them are a summary of the
+//! selection and the most relevant "why" questions about it.
 
 use std::rc::Rc;
 
@@ -19,10 +21,10 @@ use crate::rooms::lazy::use_lazy;
 use crate::ui::icons::{Icon, icon};
 use crate::ui::{Ui, use_view, use_words};
 
-/// How many questions are offered about what is selected.
+/// Maximum number of questions suggested for the selection.
 const QUESTIONS: usize = 2;
 
-/// What stands under the sentence.
+/// The panel area of the Explore tab, below the caption.
 #[component]
 pub fn Explore(ui: &Ui) -> Html {
     use_words(&ui.player);
@@ -31,7 +33,7 @@ pub fn Explore(ui: &Ui) -> Html {
     let is_tab = TABS.contains(&page.panel);
     let column = use_node_ref();
     {
-        // What was there to scroll to is gone.
+        // Scroll to the top when the panel changes or the selection is cleared.
         let (column, is_free) = (column.clone(), page.selection == Selection::Nothing);
         use_effect_with((page.panel, is_free), move |(_, is_free)| {
             if let Some(column) = column.cast::<web_sys::Element>().filter(|_| *is_free) {
@@ -74,7 +76,7 @@ fn tabs(ui: &Ui) -> Html {
     }
 }
 
-/// What came of the last thing that was done; what is selected, and the questions that matter most.
+/// Shows the outcome of the last action, a summary of the selection, and questions about it.
 #[component]
 fn Selected(ui: &Ui) -> Html {
     let lazy = use_lazy(ui, true);
@@ -87,9 +89,9 @@ fn Selected(ui: &Ui) -> Html {
         |(selection, asked, lazy, reporter), run, head| {
             let lazy = (*lazy)?;
             let mut questions = (lazy.questions)(run, *selection);
-            // While events rush by, questions would change under the pointer.
+            // Hide the questions during playback, or they would change under the pointer.
             questions.truncate(if head.playing { 0 } else { QUESTIONS });
-            // One that was asked by its name stands there until it is put away.
+            // A question that the user has opened stays until it is closed.
             questions.extend(asked.filter(|asked| !questions.contains(asked)));
             let about = (lazy.about)(run, head, *selection);
             Some((about, questions, (lazy.report)(reporter, run)))
@@ -142,17 +144,18 @@ fn one(ui: &Ui, question: Question) -> Html {
     }
 }
 
-/// Properties of [`Answer`].
+/// Properties of [`Explanation`].
 #[derive(Properties, PartialEq)]
 pub struct AnswerProps {
-    /// The page.
+    /// Shared UI context.
     pub ui: Ui,
-    /// The question.
+    /// The question to answer.
     pub question: Question,
 }
 
-/// The answer to a question, as it was when it was asked: each step a sentence that leads
-/// to its moment.
+/// The answer to a "why" question, as a list of steps that each link to their event.
+///
+/// The answer is computed when the question is asked, and does not follow the playhead.
 #[component]
 pub fn Answer(props: &AnswerProps) -> Html {
     let player = &props.ui.player;

@@ -1,5 +1,7 @@
-//! Time stops where harm is done, and what went wrong takes the sentence: the steps that led
-//! there have the same numbers in the words and on the bar of time.
+//! Presents a property violation.
+//!
+//! Playback pauses at the violation, and the counterexample replaces the caption. The steps that
+//! led to it have the same numbers in the text and on the timeline.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -16,33 +18,34 @@ use crate::rooms::lazy::Lazy;
 use crate::ui::picture::Looks;
 use crate::ui::{Ui, use_view};
 
-/// What the page shows of it.
+/// View state for a violation.
 #[derive(Clone, Default)]
 pub(crate) struct Failure {
-    /// What went wrong, while time stands still.
+    /// The counterexample, while playback is paused.
     pub(crate) account: Option<Rc<Broken>>,
-    /// The servers and messages that are marked in the picture.
+    /// Servers and messages to highlight in the cluster view.
     pub(crate) marked: Option<Rc<Looks>>,
-    /// The steps on the bar of time.
+    /// Step markers for the timeline.
     pub(crate) steps: Rc<Vec<Step>>,
-    /// Whether this moment is one of the steps.
+    /// Whether the playhead is at one of the steps.
     is_step: bool,
 }
 
 impl Failure {
-    /// Whether the words are about it: in *Break it* always, elsewhere at its steps.
+    /// Returns whether the counterexample is displayed: always in the "Break it" tab, and elsewhere
+    /// only at its steps.
     pub(crate) fn is_told(&self, room: Room) -> bool {
         self.account.is_some() && (self.is_step || room == Room::BreakIt)
     }
 
-    /// The words in place of the sentence, at the moments that they are about.
+    /// Returns the content that replaces the caption, if the playhead is at one of the steps.
     pub(crate) fn instead(&self, player: &Player, lazy: Option<Lazy>) -> Option<Html> {
         let account = self.account.as_ref().filter(|_| self.is_step)?;
         Some((lazy?.tell_failure)(player, account))
     }
 }
 
-/// What went wrong, as long as that is the same.
+/// The last counterexample that was computed, and its cache key.
 #[derive(Default)]
 struct Known {
     about: Option<(u64, usize, bool, Language)>,
@@ -50,7 +53,8 @@ struct Known {
 }
 
 impl Known {
-    /// Looks at the run again only when something new has failed, or its scenario is over.
+    /// Recomputes the counterexample if the generation, the number of violations or the language
+    /// has changed, or if a modified run has reached the end of its scenario.
     fn update(&mut self, player: &Player, run: &Run, tell: fn(&Run) -> Option<Broken>) {
         let latest = run.latest();
         let failed = latest.violations().len();
@@ -69,7 +73,8 @@ impl Known {
     }
 }
 
-/// What went wrong in the run that is played, once that has happened.
+/// Returns the view state for the current run's violation, and pauses playback when a new one
+/// occurs.
 #[hook]
 pub(crate) fn use_failure(ui: &Ui, lazy: Option<Lazy>) -> Failure {
     let player = &ui.player;
@@ -122,7 +127,7 @@ pub(crate) fn use_failure(ui: &Ui, lazy: Option<Lazy>) -> Failure {
     }
 }
 
-/// What went wrong, and the steps that led there: each leads to its moment.
+/// Renders a counterexample: its headline, and a button for each step that seeks to it.
 pub(crate) fn tell_failure(player: &Player, account: &Broken) -> Html {
     let step = |(place, step): (usize, &raftworks_view::broken::StepView)| {
         let (player, event) = (player.clone(), step.event);

@@ -1,7 +1,7 @@
-//! The lazily loaded module: panels, dialogs, the sequence view, Break it and the labs.
+//! The lazily loaded module: panels, dialogs, the sequence diagram, "Break it" and the labs.
 //!
 //! With the `split` feature, `cargo xtask build` moves all code that is reachable only through
-//! [`Lazy`] into a WebAssembly module of its own. Without it, there is nothing to download.
+//! [`LazyModule`] into a WebAssembly module of its own. Without it, there is nothing to download.
 
 use std::rc::Rc;
 
@@ -23,49 +23,51 @@ use crate::rooms::{break_it, failure};
 use crate::ui::Ui;
 use crate::{labs, panels};
 
-/// The ways into what is fetched later, and the only ones: what is called by its
-/// own name is part of the first download.
+/// Entry points of the lazily loaded module.
+///
+/// Always call these functions through this table. A direct call pulls the code into the initial
+/// download.
 #[derive(Clone, Copy)]
 pub(crate) struct Lazy {
-    /// The panel that is open.
+    /// Renders the open panel.
     pub(crate) panel: fn(&Ui) -> Html,
-    /// The open dialog, if any, given the file that was last dropped on the page.
+    /// Renders the open dialog, if any, given the file that was last dropped on the page.
     pub(crate) dialog: fn(&Ui, Option<web_sys::File>) -> Html,
-    /// The cluster drawn in another way than on a ring.
+    /// Renders the sequence diagram or the branch comparison.
     pub(crate) projection: fn(&Ui) -> Html,
-    /// What is selected, in a few lines.
+    /// Summarizes the selection.
     pub(crate) about: fn(&Run, Playhead, Selection) -> Option<About>,
-    /// The menu of branches, once there are two.
+    /// Renders the branch menu, if there are at least two branches.
     pub(crate) branches: fn(&Ui) -> Html,
-    /// What came of the last thing that the reader did.
+    /// Reports the outcome of the user's last action.
     pub(crate) report: fn(&Reporter, &Run) -> Option<About>,
-    /// What can be asked about what is selected, what matters most first.
+    /// Lists the "why" questions about the selection, most relevant first.
     pub(crate) questions: fn(&Run, Selection) -> Vec<Question>,
-    /// The answer to a question.
+    /// Answers a "why" question.
     pub(crate) answer: fn(&Player, Question) -> Rc<AnswerView>,
-    /// What went wrong in a run.
+    /// Builds the counterexample of a failed run.
     pub(crate) broken: fn(&Run) -> Option<Broken>,
-    /// The same in place of the sentence.
+    /// Renders a counterexample in place of the caption.
     pub(crate) tell_failure: fn(&Player, &Broken) -> Html,
-    /// The room in which rules are taken away.
+    /// Renders the "Break it" tab.
     pub(crate) break_it: fn(&Ui, Option<Rc<Broken>>) -> Html,
-    /// Takes a rule away, and plays what comes of it.
+    /// Plays the known counterexample for disabling a rule.
     pub(crate) take_away: fn(&Player, Rule),
-    /// What the laboratory of quorums answers.
+    /// Computes the quorum lab's view model.
     pub(crate) what_if: fn(&World, &Asked, &Known) -> LabView,
-    /// The room of the laboratories.
+    /// Renders the quorum lab.
     pub(crate) labs: fn(&Ui, Rc<LabView>) -> Html,
-    /// A laboratory that has a picture of its own.
+    /// Renders the current lab, for labs that replace the cluster view with their own graphic.
     pub(crate) laboratory: fn(&Ui) -> Html,
-    /// An application with Raft and without, in an embed.
+    /// Renders the Raft vs. CRDTs comparison, for embeds.
     pub(crate) worlds: fn(&Ui) -> Html,
     /// Performs a request inside a Web Worker.
     pub(crate) serve_request: fn(wasm_bindgen::JsValue, &js_sys::Function),
-    /// Saves the picture.
+    /// Exports an image.
     pub(crate) save: fn(&Player, Subject, File),
 }
 
-/// There is one of it, or none.
+/// There is only one lazily loaded module, so all values are equal.
 impl PartialEq for Lazy {
     fn eq(&self, _: &Lazy) -> bool {
         true

@@ -1,5 +1,7 @@
-//! *Learn*: ten chapters. The scenario tells; the reader bets on the picture, does what the
-//! scenario asks for, and takes one sentence away.
+//! The Learn tab: a tutorial in ten chapters.
+//!
+//! Each chapter is a narrated scenario. The user places bets, performs the actions that it asks
+//! for, and finishes with a one-sentence takeaway.
 
 use raftworks_sim::{MarkKind, Rule, Run, World};
 use raftworks_view::command::{Command, Move};
@@ -15,9 +17,11 @@ use crate::ui::invitation::{BetOutcome, Prompt};
 use crate::ui::words::Words;
 use crate::ui::{Ui, use_view};
 
-/// The reader goes to a room. In *Learn* there is always a chapter: the one that is played,
-/// or the one where they were. Their own cluster is kept as a branch, and whoever only had a
-/// look at the chapter finds it again.
+/// Prepares the player for a switch to the given tab.
+///
+/// The Learn tab always shows a chapter: the current one, or else the last one reached. The user's
+/// own run is kept as a branch, and is restored on a switch to Explore if the chapter has barely
+/// started.
 pub fn enter(player: &Player, room: Room) {
     player.set_inviting(room == Room::Learn);
     let is_chapter = player.scenario_key().and_then(chapter).is_some();
@@ -33,20 +37,20 @@ pub fn enter(player: &Player, room: Room) {
     }
 }
 
-/// The chapter that the reader has come to.
+/// Returns the chapter that the user last reached, or the first one.
 pub fn kept_chapter() -> &'static ScenarioFile {
     let kept = browser::load(CHAPTER).and_then(|key| chapter(&key));
     kept.and_then(chapter_file).unwrap_or(&scenarios::LIST[0])
 }
 
-/// Whether nothing was done, and only the first sentence was read.
+/// Returns whether the run has no user actions and is not past its first caption.
 fn has_just_begun(run: &Run) -> bool {
     let said = run.marks().filter(|mark| mark.kind == MarkKind::Said);
     let said = said.take_while(|mark| mark.number < run.moment());
     run.actions().is_empty() && said.count() <= 1
 }
 
-/// Opens a scenario where it begins to tell.
+/// Opens and starts a built-in scenario. For a chapter, also records the user's progress.
 pub fn open(player: &Player, key: &str) {
     player.open_scenario(key);
     player.set_inviting(chapter(key).is_some());
@@ -56,7 +60,7 @@ pub fn open(player: &Player, key: &str) {
     begin(player);
 }
 
-/// The next sentence; after the last one, the next chapter.
+/// Advances to the next caption, or to the next chapter after the last caption.
 pub fn go_on(player: &Player) {
     let is_over = player.with(|run, _| {
         let caption = run.world().caption();
@@ -70,7 +74,8 @@ pub fn go_on(player: &Player) {
     }
 }
 
-/// Begins in the middle of something alive, with the first sentence.
+/// Starts playback, unless the user prefers reduced motion. A chapter first seeks to its first
+/// caption and switches to the reading rate.
 pub fn begin(player: &Player) {
     if player.scenario_key().and_then(chapter).is_some() {
         player.set_pace(raftworks_view::pace::Pace::Reading);
@@ -82,19 +87,19 @@ pub fn begin(player: &Player) {
 /// Properties of [`Learn`].
 #[derive(Properties, PartialEq)]
 pub struct LearnProps {
-    /// The page.
+    /// Shared UI context.
     pub ui: Ui,
 }
 
-/// What the reader is asked at a moment.
+/// State of the chapter at the playhead.
 #[derive(Clone, PartialEq, Debug)]
 struct Asked {
-    /// Whether this is the sentence to take away.
+    /// Whether the current caption is the chapter's final takeaway.
     remember: bool,
     next: Option<&'static str>,
-    /// Whether the reader took over: the chapter says nothing more.
+    /// Whether the user has taken over, which ends the chapter's narration.
     is_left: bool,
-    /// The rule that the chapter shows.
+    /// The rule that the chapter demonstrates.
     rule: Option<Rule>,
 }
 
@@ -111,14 +116,14 @@ fn asked_at(player: &Player, world: &World) -> Asked {
     }
 }
 
-/// The words of a chapter, and below them what can be answered.
+/// The chapter's caption, followed by its prompts and navigation buttons.
 #[component]
 pub fn Learn(props: &LearnProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
     let asked = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
         asked_at(player, run.world())
     });
-    // Whoever comes back after the last sentence goes on with the next chapter.
+    // Once the chapter is finished, a returning user resumes with the next one.
     use_effect_with((asked.remember, asked.next), |(is_over, next)| {
         if let Some(next) = next.filter(|_| *is_over) {
             browser::store(CHAPTER, next);
@@ -141,7 +146,7 @@ pub fn Learn(props: &LearnProps) -> Html {
     }
 }
 
-/// After the last sentence: the next chapter, and what would go wrong without its rule.
+/// Renders the buttons at the end of a chapter: continue, disable the chapter's rule, or replay.
 fn end(ui: &Ui, next: Option<&'static str>, rule: Option<Rule>) -> Html {
     let next = next.and_then(scenarios::find);
     html! {

@@ -1,4 +1,4 @@
-//! The rooms: what stands under the sentence in each of them.
+//! Contents of the top-level tabs: Learn, Explore, "Break it" and the labs.
 
 pub mod break_it;
 pub mod explore;

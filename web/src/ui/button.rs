@@ -1,14 +1,15 @@
-//! Buttons that do one thing.
+//! Helpers for rendering plain buttons.
 
 use yew::prelude::*;
 
-/// A button that does one thing. A function and not a component, since each
-/// component costs kilobytes. `name` is for tests and style.
+/// Renders a button. `name` becomes its `data-action` attribute, for tests and CSS.
+///
+/// This is a function because each Yew component adds kilobytes to the binary.
 pub fn button(label: &str, name: &str, title: &'static str, onclick: Callback<()>) -> Html {
     button_if(true, label, name, title, onclick)
 }
 
-/// A button that can be used only when `enabled`.
+/// Renders a [`button`] that is disabled unless `enabled` is set.
 pub fn button_if(
     enabled: bool,
     label: &str,

@@ -1,5 +1,5 @@
-//! The picture with what lies on it: the verbs of what is selected, the reader's own write,
-//! whether the properties hold, and how the cluster is drawn.
+//! The cluster view with its overlays: context menu, write button, property status and view
+//! switcher.
 
 use std::rc::Rc;
 
@@ -19,20 +19,20 @@ use super::picture::{Looks, Picture};
 use super::{Ui, use_view};
 use crate::player::Pace;
 
-/// Properties of [`Cluster`].
+/// Properties of [`ClusterPane`].
 #[derive(Properties, PartialEq)]
 pub struct ClusterProps {
-    /// The page.
+    /// Shared UI context.
     pub ui: Ui,
-    /// What is marked, where a property failed.
+    /// Highlights for a property violation or a what-if analysis.
     #[prop_or_default]
     pub marked: Option<Rc<Looks>>,
-    /// What a room puts on the picture.
+    /// Additional overlays.
     #[prop_or_default]
     pub children: Html,
 }
 
-/// The picture with what lies on it.
+/// The cluster view with its overlays.
 #[component]
 pub fn Cluster(props: &ClusterProps) -> Html {
     let (ui, page) = (&props.ui, &props.ui.page);
@@ -89,14 +89,14 @@ pub fn Cluster(props: &ClusterProps) -> Html {
     }
 }
 
-/// Properties of [`Asked`].
+/// Properties of [`PreflightWarning`].
 #[derive(Properties, PartialEq)]
 struct AskedProps {
     ui: Ui,
     gate: Rc<Gate>,
 }
 
-/// What speaks against it, the safe way, and the other one.
+/// Warns about a risky action, and offers a safe alternative or going ahead anyway.
 #[component]
 fn Asked(props: &AskedProps) -> Html {
     let (ui, gate) = (&props.ui, &props.gate);
@@ -124,7 +124,7 @@ fn Asked(props: &AskedProps) -> Html {
     }
 }
 
-/// Everything else that can be done to it.
+/// Returns the menu item that opens all controls for the selection.
 pub fn more(selection: Selection) -> Offer {
     Offer {
         name: t!("player-more").to_owned(),
@@ -136,7 +136,7 @@ pub fn more(selection: Selection) -> Offer {
     }
 }
 
-/// The chip of the properties. Red means broken, and nothing else is red.
+/// Chip that shows whether all properties hold. The UI reserves red for violations.
 #[component]
 fn Properties(ui: &Ui) -> Html {
     let view = use_view(&ui.player, Pace::Calm, (), |(), run, _| {
@@ -169,7 +169,8 @@ fn Properties(ui: &Ui) -> Html {
     }
 }
 
-/// One click writes; more is behind the picture of the reader.
+/// Button that sends a write from the user's client. While a request is pending, it selects the
+/// client instead.
 #[component]
 pub fn Reader(ui: &Ui) -> Html {
     let next = use_view(&ui.player, Pace::Calm, (), |(), run, _| {
@@ -197,7 +198,7 @@ pub fn Reader(ui: &Ui) -> Html {
     }
 }
 
-/// Ring or sequence.
+/// Renders the switch between the ring layout and the sequence diagram.
 pub fn projections(ui: &Ui) -> Html {
     let one = |projection: Projection, name: &'static str| {
         let pressed = ui.page.projection == projection;
@@ -214,7 +215,8 @@ pub fn projections(ui: &Ui) -> Html {
     }
 }
 
-/// While a partition is drawn: which servers are on one side, and the button that cuts.
+/// Renders the overlay for defining a partition: the servers on one side, and buttons to apply or
+/// cancel.
 fn sides(ui: &Ui) -> Html {
     let side = ui.page.side.clone().unwrap_or_default();
     let group = side.iter().map(|&id| raftworks_sim::Selector::Server(id));
@@ -224,7 +226,8 @@ fn sides(ui: &Ui) -> Html {
     ]);
     let run = ui.run.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
-        // Whether it shall be done may be asked, and that stands until something else is done.
+        // End partition mode first. The action may raise a preflight warning, which a later command
+        // would dismiss.
         run.emit(Command::Page(Change::EndPartition));
         run.emit(Command::Act(vec![cut.clone()]));
     });

@@ -29,14 +29,15 @@ pub(crate) fn use_dropped(ui: &Ui) -> Option<File> {
     (*dropped).clone()
 }
 
-/// What is no file, such as a word that is dragged into a field, is left to the browser.
+/// Handles a drag event that carries files. Anything else, such as dragged text, is left to the
+/// browser.
 fn take(event: &Event, set: &UseStateSetter<Option<File>>, open: &Callback<Dialog>) {
     let data = event.dyn_ref().and_then(DragEvent::data_transfer);
     let Some(data) = data.filter(|data| data.types().includes(&"Files".into(), 0)) else {
         return;
     };
     event.prevent_default();
-    // While it is dragged there are none to be had.
+    // The files are only accessible on `drop`, not on `dragover`.
     if let Some(file) = data.files().and_then(|files| files.get(0)) {
         set.set(Some(file));
         open.emit(Dialog::Traces);

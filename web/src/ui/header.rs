@@ -1,4 +1,4 @@
-//! The header: where the reader is, and what concerns the whole page.
+//! The page header: tabs, command palette button, sharing and the main menu.
 
 use raftworks_view::command::{Command, Offer, offers};
 use raftworks_view::command_name;
@@ -12,7 +12,7 @@ use super::icons::{Icon, icon, logo};
 use super::menu::menu;
 use crate::browser;
 
-/// The header.
+/// Renders the page header.
 pub fn header(ui: &Ui) -> Html {
     let rooms = ROOMS.into_iter().map(|room| {
         let is_here = ui.page.room.is_in(room);

@@ -1,4 +1,4 @@
-//! How a component follows the player, the language and its own size.
+//! Hooks that re-render a component when the player, the language or an element's size changes.
 
 use std::rc::Rc;
 
@@ -10,11 +10,13 @@ use crate::browser::Resized;
 use crate::player::{Pace, Player, Playhead};
 use raftworks_view::i18n::{self, Language};
 
-/// Shows a view-model of the player: made anew when something changed, rendered
-/// only when it is different.
+/// Derives a view model from the run by calling `make`.
 ///
-/// What depends on the types is kept small, since it is compiled once for each
-/// view-model.
+/// The view model is recomputed when the player changes, but the component only re-renders if the
+/// result differs.
+///
+/// This function is monomorphized for each view model, so most of the work is in a non-generic
+/// helper.
 #[hook]
 pub fn use_view<D, V>(
     player: &Player,
@@ -35,7 +37,7 @@ where
     shown
 }
 
-/// How large an element is, in CSS pixels.
+/// Returns the width and height of an element in CSS pixels, and re-renders when they change.
 #[hook]
 pub fn use_size(place: &NodeRef) -> (f64, f64) {
     let size = use_state_eq(|| (0.0_f64, 0.0_f64));
@@ -50,17 +52,18 @@ pub fn use_size(place: &NodeRef) -> (f64, f64) {
     *size
 }
 
-/// For a component that shows words and nothing of the run.
+/// Re-renders when the language changes. Use this in components that show text but no view model.
 #[hook]
 pub fn use_words(player: &Player) {
     use_refresh(player, Pace::Calm, Rc::new(|| false));
 }
 
-/// Renders the component again when what it shows is stale.
+/// Re-renders the component if, after a player change, `is_stale` returns `true` or the language
+/// differs.
 #[hook]
 fn use_refresh(player: &Player, pace: Pace, is_stale: Rc<dyn Fn() -> bool>) {
     let update = use_force_update();
-    // Words that no view-model has are to change with the language, too.
+    // Strings outside the view model must follow the language too.
     let language = i18n::language();
     let latest = use_mut_ref(|| None::<(Language, Rc<dyn Fn() -> bool>)>);
     *latest.borrow_mut() = Some((language, is_stale));
@@ -73,7 +76,7 @@ fn use_refresh(player: &Player, pace: Pace, is_stale: Rc<dyn Fn() -> bool>) {
         };
         let refresh = Callback::from(refresh);
         let subscription = player.on_change(pace, refresh.clone());
-        // Whatever changed between the first drawing and now was told to others only.
+        // Catch up on changes between the first render and this subscription.
         refresh.emit(0);
         move || drop(subscription)
     });

@@ -1,8 +1,8 @@
-//! The few signs of the page, each a path in a square of 16.
+//! Inline SVG icons, each a single path in a 16 × 16 view box.
 
 use yew::prelude::*;
 
-/// A sign.
+/// A UI icon.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Icon {
     /// A magnifying glass.
@@ -13,17 +13,17 @@ pub enum Icon {
     Play,
     /// Two bars.
     Pause,
-    /// A triangle to the left.
+    /// A left-pointing triangle.
     Back,
-    /// A triangle to the right.
+    /// A right-pointing triangle.
     Forward,
     /// A check mark.
     Check,
     /// A cross.
     Cross,
-    /// It opens downwards.
+    /// A downward chevron, for menus and expandable sections.
     Down,
-    /// It leads out of here.
+    /// A diagonal arrow, for external links.
     Out,
 }
 
@@ -50,12 +50,12 @@ impl Icon {
     }
 }
 
-/// A sign. What it means is said by what it stands on.
+/// Renders an icon. It is hidden from screen readers, so its parent needs a label.
 pub fn icon(icon: Icon) -> Html {
     html! { <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={icon.path()} /></svg> }
 }
 
-/// Three servers that agree.
+/// Renders the logo: three connected servers.
 pub fn logo() -> Html {
     html! {
         <svg class="logo" viewBox="0 0 24 24" aria-hidden="true">

@@ -1,4 +1,4 @@
-//! What a scenario asks of the reader on the picture: a bet, or something to do to a server.
+//! Components for a scenario's prompts to bet on a server or to perform an action.
 
 use std::rc::Rc;
 
@@ -12,21 +12,21 @@ use yew::prelude::*;
 use super::use_view;
 use crate::player::{Pace, Player};
 
-/// What the moment is about, and the servers that the reader is asked to do something to.
+/// Returns the topic of the current caption, and the servers that the user is invited to act on.
 pub fn asked(world: &World) -> (Option<Topic>, Vec<ServerId>) {
     let about = world.caption().and_then(|caption| caption.about);
     let invited = world.invitation().map(|invitation| invitation.servers);
     (about, invited.unwrap_or_default())
 }
 
-/// What the reader is asked to do. One thing at a time: a question is answered first.
+/// Returns the pending invitation, unless the caption has a question that must be answered first.
 pub fn open_invitation(player: &Player, world: &World) -> Option<Invitation> {
     let question = world.caption().and_then(|it| it.question.as_ref());
     let is_answered = question.is_none_or(|question| player.answer(question).is_some());
     world.invitation().filter(|_| is_answered)
 }
 
-/// Whether the reader has yet to bet.
+/// Returns whether the current caption asks for a bet that has not been placed.
 pub fn is_bet_open(player: &Player, world: &World) -> bool {
     let caption = world.caption();
     caption.is_some_and(|it| it.bet.is_some() && player.bet(it.number).is_none())
@@ -35,7 +35,7 @@ pub fn is_bet_open(player: &Player, world: &World) -> bool {
 /// Properties of [`BetOutcome`].
 #[derive(Properties, PartialEq)]
 pub struct BetOutcomeProps {
-    /// The player.
+    /// Shared player handle.
     pub player: Player,
 }
 
@@ -57,7 +57,7 @@ pub fn BetOutcome(BetOutcomeProps { player }: &BetOutcomeProps) -> Html {
 /// Properties of [`Prompt`].
 #[derive(Properties, PartialEq)]
 pub struct PromptProps {
-    /// The player.
+    /// Shared player handle.
     pub player: Player,
     /// Whether the cluster view is shown. It has the button for an action on a single server.
     pub has_picture: bool,
@@ -105,17 +105,18 @@ fn action_button(player: &Player, action: Action) -> Html {
     html! { <button type="button" class="pill" data-part="invited" {onclick}>{ label }</button> }
 }
 
-/// Properties of [`Invited`].
+/// Properties of [`InvitationButtons`].
 #[derive(Properties, PartialEq)]
 pub struct InvitedProps {
-    /// The player.
+    /// Shared player handle.
     pub player: Player,
-    /// In a row, and not beside the servers: a phone's picture has no room for several.
+    /// Whether to show the buttons in a row instead of next to their servers. Phones have no room
+    /// for several in the cluster view.
     #[prop_or_default]
     pub in_a_row: bool,
 }
 
-/// A button for each server that the reader can bet on, or is asked to do something to.
+/// One button for each server that the user can bet on or is invited to act on.
 #[component]
 pub fn Invited(InvitedProps { player, in_a_row }: &InvitedProps) -> Html {
     let view = use_view(player, Pace::Calm, player.clone(), |player, run, _| {
@@ -127,7 +128,7 @@ pub fn Invited(InvitedProps { player, in_a_row }: &InvitedProps) -> Html {
         open_invitation(player, world).map(|it| (Some(it.action), it.servers))
     });
     {
-        // New buttons look for their places.
+        // Redraw, so that the cluster view positions the new buttons.
         let player = player.clone();
         use_effect_with(Rc::clone(&view), move |_| player.redraw());
     }

@@ -1,5 +1,4 @@
-//! Menus: a button that opens a short list of commands. They close when something is chosen
-//! or pressed elsewhere, and by Escape.
+//! Drop-down menus of commands. A menu closes on selection, on a click outside it, or on Escape.
 
 use raftworks_view::command::Offer;
 use wasm_bindgen::JsCast;
@@ -8,7 +7,7 @@ use yew::prelude::*;
 use super::Ui;
 use crate::browser;
 
-/// A menu. `name` is for tests and the style sheet.
+/// Renders a menu. `name` identifies it in tests and CSS.
 pub fn menu(ui: &Ui, name: &'static str, label: &str, summary: Html, offers: &[Offer]) -> Html {
     html! {
         <details class={classes!("menu", name)} data-menu={name}>
@@ -18,11 +17,11 @@ pub fn menu(ui: &Ui, name: &'static str, label: &str, summary: Html, offers: &[O
     }
 }
 
-/// One command of a list.
+/// Renders a menu item with its keyboard shortcut.
 pub fn item(ui: &Ui, offer: &Offer) -> Html {
     let (run, command) = (ui.run.clone(), offer.command.clone());
     let onclick = Callback::from(move |event: MouseEvent| {
-        // The focus goes back to where the menu was opened.
+        // This also returns the focus to the menu's button.
         browser::close_menus(None);
         event.stop_propagation();
         let_go(&event);
@@ -38,15 +37,15 @@ pub fn item(ui: &Ui, offer: &Offer) -> Html {
     }
 }
 
-/// Whoever presses a button with the pointer wants the keys for the page again: Space plays,
-/// and does not press the button once more.
+/// Blurs a button after a pointer click, so that Space toggles playback instead of pressing it
+/// again.
 fn let_go(event: &MouseEvent) {
     if event.detail() > 0 {
         browser::let_go_of_buttons();
     }
 }
 
-/// Closes menus when something else is pressed.
+/// Installs document listeners that close menus on an outside press and blur clicked buttons.
 #[hook]
 pub fn use_menus() {
     use_effect_with((), |()| {

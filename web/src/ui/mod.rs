@@ -1,6 +1,8 @@
-//! The page's parts that are there from the first picture on: header, words, picture,
-//! transport and the bar of time. Each is given a [`Ui`] and changes nothing by itself: it runs
-//! a command.
+//! Components in the initial download: header, caption, cluster view, playback controls and
+//! timeline.
+//!
+//! Components receive a [`UiContext`], and change the UI state only by emitting commands through
+//! it.
 
 mod button;
 pub mod cluster;
@@ -31,29 +33,29 @@ use crate::player::Player;
 pub use button::{button, button_if};
 pub use hooks::{use_size, use_view, use_words};
 
-/// What every part of the page is given.
+/// Context passed to components: the player, the UI state and the command dispatcher.
 #[derive(Clone, PartialEq, Properties)]
 pub struct Ui {
-    /// The player.
+    /// Shared player handle.
     pub player: Player,
-    /// What the page shows.
+    /// Current UI state.
     pub page: Rc<Page>,
-    /// Does whatever a reader can do.
+    /// Executes a command.
     pub run: Callback<Command>,
 }
 
 impl Ui {
-    /// Runs a command when something is pressed.
+    /// Returns a click handler that runs `command`.
     pub fn press(&self, command: Command) -> Callback<MouseEvent> {
         self.run.reform(move |_: MouseEvent| command.clone())
     }
 
-    /// Changes the page when something is pressed.
+    /// Returns a click handler that applies `change` to the UI state.
     pub fn change(&self, change: Change) -> Callback<MouseEvent> {
         self.press(Command::Page(change))
     }
 
-    /// Selects something.
+    /// Returns a callback that sets the selection.
     pub fn select(&self) -> Callback<Selection> {
         self.run
             .reform(|selection| Command::Page(Change::Select(selection)))

@@ -1,6 +1,8 @@
-//! The elements of the picture. To call the browser costs more than anything else in a frame, and
-//! to leave it elements to collect costs most: only what is different is written, and the element
-//! of a message that has arrived is used again for the next one that looks the same.
+//! Patches the cluster view's SVG elements to match a list of parts.
+//!
+//! DOM calls dominate the cost of a frame, and garbage collection of discarded elements is the most
+//! expensive of all. So only differences are written, and the element of a delivered message is
+//! pooled for the next message that looks the same.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -16,27 +18,28 @@ use super::pointing::LIT;
 use crate::browser;
 
 const SVG: &str = "http://www.w3.org/2000/svg";
-/// How many elements of messages are kept for later ones.
+/// Maximum number of message elements in the pool.
 const MOST_SPARE: usize = 400;
 
-/// The elements of a drawing.
+/// The mounted elements of one drawing, and a pool of reusable ones.
 #[derive(Default)]
 pub(super) struct Parts {
     shown: Vec<Shown>,
     spare: VecDeque<Shown>,
 }
 
-/// A part, and its element.
+/// A part and its DOM element.
 struct Shown {
     part: Rc<Part>,
     element: Element,
-    /// Its ring, if it has one that drains.
+    /// The election timer ring, if the part has one.
     ring: Option<Element>,
     pose: Option<Pose>,
 }
 
 impl Parts {
-    /// Makes the elements what the parts say. Parts that stay have kept their order.
+    /// Updates the DOM to match `parts`. Parts that were already present must keep their relative
+    /// order.
     pub(super) fn show(&mut self, drawing: &Element, parts: Vec<Rc<Part>>) {
         let mut rest = VecDeque::from(std::mem::take(&mut self.shown));
         for part in parts {
@@ -72,7 +75,8 @@ impl Parts {
         Some(spare.become_part(part))
     }
 
-    /// Moves what moves. The poses are in the order of the parts, and may be more.
+    /// Applies the poses for an animation frame. They must be in the order of the parts, and may
+    /// include extra ones.
     pub(super) fn pose(&mut self, poses: Vec<(Moves, Pose)>) {
         let mut poses = poses.into_iter();
         for one in &mut self.shown {
@@ -85,14 +89,14 @@ impl Parts {
         }
     }
 
-    /// What this element selects.
+    /// Returns the selection that `element` represents.
     pub(super) fn selection(&self, element: &Element) -> Option<Selection> {
         let one = self.shown.iter().find(|one| one.element == *element)?;
         Some(one.part.selection)
     }
 }
 
-/// Writes an attribute.
+/// Sets an attribute, ignoring errors.
 pub(super) fn set(element: &Element, name: &str, value: &str) {
     let _ = element.set_attribute(name, value);
 }
@@ -109,7 +113,7 @@ impl Shown {
         let selection = one.part.selection;
         if selection != Selection::Nothing {
             set(&one.element, "role", "button");
-            // Links and messages are many: keys of their own lead to them.
+            // Links and messages are too many for the Tab order. They have their own shortcuts.
             let is_stop = matches!(selection, Selection::Server(_) | Selection::Client(_));
             set(&one.element, "tabindex", if is_stop { "0" } else { "-1" });
         }
@@ -142,14 +146,14 @@ impl Shown {
         write("data-of", |part| &part.of);
     }
 
-    /// Keeps the shapes that are there, if the same ones are needed.
+    /// Edits the existing child shapes in place. Returns `None` if they must be rebuilt instead.
     fn edit_inside(&self, before: &Part) -> Option<()> {
         let edits = edits(&before.inside, &self.part.inside)?;
         let shapes = self.element.query_selector_all("*").ok()?;
         for (place, edit) in edits {
             let shape: Element = shapes.item(place)?.unchecked_into();
             match edit {
-                // Another shape may be the ring now.
+                // The cached ring element may no longer be the right one.
                 Edit::Attribute("class", class)
                     if class == "patience" || Some(&shape) == self.ring.as_ref() =>
                 {

@@ -1,6 +1,8 @@
-//! The picture of the cluster in the page. Its parts are SVG texts (`raftworks_view::picture`):
-//! they are drawn when the moment is another one, and what moves is moved with each frame.
-//! Nothing of it is in the virtual DOM; `parts` has the elements.
+//! Renders the cluster as SVG, outside Yew's virtual DOM.
+//!
+//! The SVG parts are rebuilt only when the position in the run, the size, the options or the
+//! language changes. Other frames merely move messages and timer rings. HTML overlays are
+//! positioned next to the element that they refer to.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -21,52 +23,53 @@ use super::parts::{Parts, set};
 use crate::browser::{self, Resized};
 use crate::player::Player;
 
-/// How far from the edge of a thing a finger may come down, in CSS pixels.
+/// Hit-test tolerance for touch input, in CSS pixels.
 const FINGER: f64 = 18.0;
-/// The same for a pointer.
+/// Hit-test tolerance for a mouse, in CSS pixels.
 const POINTER: f64 = 8.0;
-/// What lies on the picture and has no place yet.
+/// Selector for overlays that have not been positioned yet.
 const NOT_PLACED: &str = "[data-at]:not([data-placed])";
-/// How far a menu stands from the edge of the picture at least.
+/// Minimum distance between an overlay and the edge of the view, in CSS pixels.
 const MARGIN: f64 = 8.0;
 
-/// How the reader looks at the cluster.
+/// Display options and highlights of the cluster view.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Looks {
-    /// What is selected.
+    /// The current selection.
     pub selection: Selection,
-    /// The servers on one side of a partition that is being drawn.
+    /// Servers on one side of the partition that the user is defining.
     pub side: Vec<ServerId>,
-    /// Servers at which a property failed, and what stands beside them.
+    /// Servers involved in a violation, each with a label.
     pub wrong: Vec<(ServerId, String)>,
-    /// Messages that led there.
+    /// Messages that led to a violation: sender, receiver, label, and whether a rule forbids the
+    /// message.
     pub arrows: Vec<(ServerId, ServerId, String, bool)>,
-    /// Whether the reader is drawn with a button to write.
+    /// Whether to draw the user's client, with its write button.
     pub has_reader: bool,
-    /// What a laboratory takes to be so.
+    /// Hypothetical state that a lab overlays on the cluster.
     pub what_if: Option<Imagined>,
-    /// Whether it is read from far away.
+    /// Whether to draw for presentation mode, to be legible from a distance.
     pub wall: bool,
-    /// Whether buttons lie in the lower corners.
+    /// Whether buttons occupy the lower corners.
     pub corners: bool,
 }
 
-/// Properties of [`Picture`].
+/// Properties of [`ClusterSvg`].
 #[derive(Properties, PartialEq)]
 pub struct PictureProps {
-    /// The player.
+    /// Shared player handle.
     pub player: Player,
-    /// How it is looked at.
+    /// Display options and highlights.
     pub looks: Rc<Looks>,
-    /// Selects something.
+    /// Called when the user selects something.
     pub select: Callback<Selection>,
-    /// What lies on it. An element with `data-at` stands beside that server, or beside what
-    /// is selected.
+    /// Overlays. An element with a `data-at` attribute is positioned next to the server that it
+    /// names, or else next to the selection.
     #[prop_or_default]
     pub children: Html,
 }
 
-/// What is on the screen.
+/// Rendering state, shared between the component and the frame callback.
 #[derive(Default)]
 struct Surface {
     place: NodeRef,
@@ -74,15 +77,15 @@ struct Surface {
     size: Cell<(f64, f64)>,
     looks: RefCell<Rc<Looks>>,
     layout: RefCell<Option<Layout>>,
-    /// The class that says what the picture is about.
+    /// CSS class for the topic of the current caption.
     about: Cell<&'static str>,
     painter: RefCell<Painter>,
     parts: RefCell<Parts>,
-    /// Which moment is drawn, and how.
+    /// Inputs of the last full redraw.
     drawn: RefCell<Option<Moment>>,
 }
 
-/// Another one is another picture.
+/// The inputs whose change requires a full redraw.
 #[derive(PartialEq)]
 struct Moment {
     generation: u64,
@@ -92,7 +95,7 @@ struct Moment {
     language: Language,
 }
 
-/// The picture.
+/// The animated cluster drawing, with pointer and keyboard selection.
 #[component]
 pub fn Picture(props: &PictureProps) -> Html {
     let surface = use_memo((), |()| Surface::default());
@@ -117,7 +120,7 @@ pub fn Picture(props: &PictureProps) -> Html {
         });
     }
     {
-        // After each rendering: what lies on the picture may be another thing.
+        // Runs after every render, because the overlays may have changed.
         let (surface, player) = (Rc::clone(&surface), props.player.clone());
         let looks = Rc::clone(&props.looks);
         use_effect(move || {
@@ -142,7 +145,8 @@ pub fn Picture(props: &PictureProps) -> Html {
                 return;
             }
             let focused = surface.focused(&event);
-            // Enter on what is selected already is the page's: it opens all that can be done.
+            // Enter on the current selection bubbles up to the global shortcut, which opens its
+            // controls.
             let chosen = surface.looks.borrow().selection;
             if let Some(selection) = focused.filter(|focused| *focused != chosen) {
                 event.prevent_default();
@@ -154,7 +158,8 @@ pub fn Picture(props: &PictureProps) -> Html {
     let onfocusin = {
         let (surface, select) = (Rc::clone(&surface), props.select.clone());
         Callback::from(move |event: FocusEvent| {
-            // What Tab does not lead to, keys of its own do: they choose it at once.
+            // Elements outside the Tab order are reached by shortcut. Select them as soon as they
+            // get the focus.
             let is_led_to = |it: &Element| it.matches("[tabindex='-1']:focus-visible") == Ok(true);
             if event
                 .target_dyn_into::<Element>()
@@ -174,7 +179,8 @@ pub fn Picture(props: &PictureProps) -> Html {
 }
 
 impl Surface {
-    /// Shows a moment: draws it when it is another one, and moves what moves.
+    /// Renders one frame: redraws if the inputs have changed, then animates and positions the
+    /// overlays.
     fn show(&self, run: &Run, now_us: u64, generation: u64, calm: bool) {
         let size = self.size.get();
         if size.0 < 2.0 {
@@ -198,7 +204,7 @@ impl Surface {
             *self.drawn.borrow_mut() = Some(moment);
         }
         self.animate(world, now_us, calm);
-        // What lies on the picture comes and goes by itself.
+        // Overlays can appear without a redraw, so always position new ones.
         let which = if has_moved { "[data-at]" } else { NOT_PLACED };
         self.lay_out(world, now_us, which);
     }
@@ -248,13 +254,13 @@ impl Surface {
             steps: calm,
         };
         self.parts.borrow_mut().pose(poses(world, layout, drawn));
-        // A menu on a message goes along with it.
+        // The context menu of a message moves with it.
         if matches!(self.looks.borrow().selection, Selection::Message(_)) {
             self.lay(world, layout, drawn, "[data-at]");
         }
     }
 
-    /// Puts what lies on the picture beside what it is about.
+    /// Positions the overlays that match `selector` next to their anchors.
     fn lay_out(&self, world: &World, now_us: u64, which: &str) {
         if let Some(layout) = self.layout.borrow().as_ref() {
             let steps = false;
@@ -276,7 +282,7 @@ impl Surface {
             };
             let at = element.get_attribute("data-at");
             if at.as_deref() == Some("you") {
-                // Beside the picture of the reader, which grows with the room.
+                // Next to the user's client icon, which scales with the viewport.
                 let beside = layout.client_size() + 12.0 * layout.scale;
                 stand(
                     &element,
@@ -296,7 +302,7 @@ impl Surface {
         }
     }
 
-    /// What is near enough to the pointer, or to the finger.
+    /// Returns the nearest selectable element within the hit-test tolerance of a click.
     fn meant(&self, player: &Player, event: &MouseEvent) -> Option<Selection> {
         let reach = if browser::is_touched() {
             FINGER
@@ -320,14 +326,14 @@ impl Surface {
         })
     }
 
-    /// What has the focus of the keyboard.
+    /// Returns the selection for the element that has the keyboard focus.
     fn focused(&self, event: &Event) -> Option<Selection> {
         let target: Element = event.target()?.dyn_into().ok()?;
         self.parts.borrow().selection(&target)
     }
 }
 
-/// Where the menu of a thing stands, and on which side of it.
+/// Returns the anchor point of a selection's overlay, and the side on which the overlay goes.
 fn anchor(
     world: &World,
     layout: &Layout,
@@ -337,7 +343,7 @@ fn anchor(
     match selection {
         Selection::Server(id) => {
             let (at, side) = layout.server(id);
-            // Below the log, and the numbers of its entries.
+            // Below the log and its index labels.
             let below = layout.cell_height() + 27.0;
             Some(match side {
                 Side::Right => (at.plus(layout.off() - 13.0, below), side),
@@ -362,8 +368,10 @@ fn anchor(
     }
 }
 
-/// Puts an element there, inside the picture. The browser subtracts the element's own size:
-/// to ask for it would cost a layout in the middle of a frame.
+/// Positions an overlay at a point, clamped to the view.
+///
+/// CSS percentages account for the element's own size, because measuring it would force a layout in
+/// mid-frame.
 fn stand(element: &HtmlElement, layout: &Layout, at: Point, side: Side) {
     let (left, above) = match side {
         Side::Right => (0, 0),

@@ -1,9 +1,9 @@
-//! The reader points at something in one view, and all others show where it is there.
+//! Linked highlighting: hovering over or focusing something in one view highlights it in all views.
 //!
-//! Whatever shows a server, a client, a message or an entry says so in its attribute
-//! `data-of`. What is pointed at, by pointer or by focus, lights up everything that is a
-//! part of it or that it is a part of: the attribute `data-lit`, which the style sheet
-//! knows. It is written outside the virtual DOM, since nothing else changes by it.
+//! Every element that represents a server, client, message or log entry names it in a `data-of`
+//! attribute. Elements whose subject contains the hover target, or is part of it, get the
+//! `data-lit` attribute, which the style sheet highlights. It is set outside the virtual DOM,
+//! because nothing else depends on it.
 
 use std::cell::Cell;
 
@@ -22,12 +22,12 @@ thread_local! {
     static POINTED: Cell<Option<Pointed>> = const { Cell::new(None) };
 }
 
-/// What is pointed at.
+/// Returns the current hover target.
 pub fn pointed() -> Option<Pointed> {
     POINTED.get()
 }
 
-/// Points at something, or at nothing. Says whether that is new.
+/// Sets or clears the hover target. Returns whether it changed.
 pub fn point(at: Option<Pointed>) -> bool {
     let news = POINTED.replace(at) != at;
     if news {
@@ -36,7 +36,7 @@ pub fn point(at: Option<Pointed>) -> bool {
     news
 }
 
-/// Lights up what belongs to what is pointed at, and nothing else.
+/// Sets `data-lit` on exactly those elements that are related to the hover target.
 fn light() {
     let Some(document) = browser::document() else {
         return;
@@ -75,7 +75,7 @@ fn each(document: &Document, selector: &str, act: impl Fn(&Element)) {
     }
 }
 
-/// Follows the pointer and the focus, and lights up what appears meanwhile.
+/// Tracks the pointer and the focus, and keeps the highlights up to date as views re-render.
 #[hook]
 pub fn use_pointing(player: &Player) {
     use_effect_with(player.clone(), |player| {
@@ -92,7 +92,7 @@ pub fn use_pointing(player: &Player) {
             Some(Listener::new(&document, name, follow))
         };
         let listeners = [follow("pointerover"), follow("focusin")];
-        // The views render right after a change: those that are new are there then.
+        // Views re-render right after a change. Defer the update until their new elements exist.
         let changed = player.on_change(
             Pace::Calm,
             Callback::from(|_: u64| {

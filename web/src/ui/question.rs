@@ -1,5 +1,5 @@
-//! A prediction to make before the reveal: the choices below the question, and
-//! after the answer which one was right, and why.
+//! Multiple-choice questions that ask the user for a prediction, and then reveal and explain the
+//! answer.
 
 use std::sync::Arc;
 
@@ -13,8 +13,8 @@ use crate::player::{Pace, Player};
 use raftworks_view::t;
 use raftworks_view::{self as view, words};
 
-/// The question of this moment, if there is one. Its text is the story's. The
-/// caption renders it along.
+/// Renders the choices for the current caption's question, if any. The question's text is the
+/// caption itself.
 #[hook]
 pub(crate) fn use_question(player: &Player) -> Html {
     let view = use_view(player, Pace::Calm, player.clone(), |player, run, head| {
@@ -24,13 +24,13 @@ pub(crate) fn use_question(player: &Player) -> Html {
         let told = |text: &String| view::told(run.world(), text);
         let choices: Vec<Arc<str>> = question.choices.iter().map(told).collect();
         let because = told(&question.because);
-        // What the reader is asked to do next goes on by itself.
+        // No Continue button is needed during playback, or if an invited action will resume it.
         let goes_on = head.playing || run.world().invitation().is_some();
         let state = (chosen, goes_on);
         Some((question, state, choices, because))
     });
     let place = use_node_ref();
-    // What is to be done next gets the focus, unless the reader is elsewhere.
+    // Focus the next button to press, unless the user is working elsewhere.
     let turn = view.as_ref().as_ref();
     let turn = turn.map(|(question, (chosen, ..), ..)| (Arc::clone(question), chosen.is_some()));
     {
@@ -75,7 +75,7 @@ pub(crate) fn use_question(player: &Player) -> Html {
     }
 }
 
-/// One choice: a button, until the answer is given.
+/// Renders one choice as a button, which is disabled once the question is answered.
 fn choice(
     player: &Player,
     question: &Arc<Question>,

@@ -6,7 +6,7 @@ use super::{Ui, use_view};
 use crate::player::Pace;
 use raftworks_view::t;
 
-/// Floats above the player while a module downloads or a link is replayed.
+/// Shows a floating status message while a module downloads or a link is replayed.
 #[component]
 pub fn StatusBar(ui: &Ui) -> Html {
     let player = ui.player.clone();

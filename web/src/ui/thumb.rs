@@ -1,5 +1,4 @@
-//! What stands at the thumb where there is little room: the verbs of what is selected, or the
-//! way to the panels. The style sheet shows it on phones only.
+//! Action bar for phones. The style sheet hides it on larger screens.
 
 use raftworks_view::Selection;
 use raftworks_view::command::verbs;
@@ -12,7 +11,8 @@ use super::menu::item;
 use super::{Ui, use_view};
 use crate::player::Pace;
 
-/// What stands at the thumb.
+/// Shows the main commands for the selection, or else the write button and a button that opens the
+/// panels.
 #[component]
 pub fn Thumb(ui: &Ui) -> Html {
     let page = &ui.page;

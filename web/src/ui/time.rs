@@ -1,5 +1,6 @@
-//! The bar of time: a chart of the run that is scrubbed live, by pointer and by keyboard.
-//! Names on it are the interesting events; a click on one goes there.
+//! The timeline: a chart of the run that can be scrubbed by pointer or keyboard.
+//!
+//! Labels mark notable events. Clicking one seeks to its event.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -18,20 +19,20 @@ use super::{Ui, use_size, use_view};
 use crate::browser;
 use crate::player::{Pace, Player};
 
-/// How high the bar is drawn, in CSS pixels.
+/// Unscaled height of the timeline, in CSS pixels.
 const HIGH: f64 = 60.0;
 
-/// Properties of [`Time`].
+/// Properties of [`Timeline`].
 #[derive(Properties, PartialEq)]
 pub struct TimeProps {
-    /// The page.
+    /// Shared UI context.
     pub ui: Ui,
-    /// The steps that led to a violation, if they are told.
+    /// Markers for the steps of the displayed counterexample, if any.
     #[prop_or_default]
     pub steps: Rc<Vec<Step>>,
 }
 
-/// The bar of time.
+/// The timeline component.
 #[component]
 pub fn Time(props: &TimeProps) -> Html {
     let player = &props.ui.player;
@@ -45,12 +46,12 @@ pub fn Time(props: &TimeProps) -> Html {
         (head.time_us, words::event_sentence_or_none(run.world()))
     });
     let (bar, drawing, needle) = (use_node_ref(), use_node_ref(), use_node_ref());
-    // How wide the drawing is, and by how much it is enlarged: a higher bar has larger letters.
+    // Scale the drawing with the bar's height, so that a taller bar has larger text.
     let (wide, high) = use_size(&bar);
     let scale = (high / HIGH).max(1.0);
     let width = wide / scale;
     {
-        // Drawn as text: hundreds of shapes that nobody touches need no virtual DOM.
+        // Set the markup directly: hundreds of non-interactive shapes do not need the virtual DOM.
         let (drawing, key) = (
             drawing.clone(),
             (
@@ -92,7 +93,8 @@ pub fn Time(props: &TimeProps) -> Html {
     }
 }
 
-/// Moves the playhead with each frame.
+/// Moves the playhead marker `needle` on every frame, along an axis that is `width` units wide and
+/// ends at `whole_us`.
 #[hook]
 pub fn use_needle(player: &Player, needle: &NodeRef, whole_us: u64, width: f64) {
     let needle = needle.clone();
@@ -121,8 +123,10 @@ pub fn use_needle(player: &Player, needle: &NodeRef, whole_us: u64, width: f64) 
 
 type Pointing = Callback<PointerEvent>;
 
-/// Goes to the time under the pointer while it is down, or to the event whose name is there
-/// (`named`, by the place and the width of the bar).
+/// Returns `pointerdown`, `pointermove` and `pointerup` handlers that scrub through the run.
+///
+/// `label_at` maps `(x, y, bar width)` to the event whose label is at that point. Pressing on a
+/// label seeks to its event instead.
 #[hook]
 pub fn use_scrubbing(
     player: &Player,
@@ -184,7 +188,8 @@ pub fn use_scrubbing(
     (down, moved, up)
 }
 
-/// Page Up and Page Down move by a tenth; the arrows are the page's own.
+/// Returns a handler for Page Up and Page Down, which move by a tenth of the timeline. The arrow
+/// keys are global shortcuts.
 fn keys(player: &Player, whole_us: u64) -> Callback<KeyboardEvent> {
     let player = player.clone();
     Callback::from(move |event: KeyboardEvent| {

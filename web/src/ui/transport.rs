@@ -1,4 +1,4 @@
-//! The transport controls: back, play, forward, the time, and how fast it passes.
+//! Playback controls: step back, play or pause, step forward, clock and speed menu.
 
 use raftworks_view::command::{Command, Move};
 use raftworks_view::i18n;
@@ -11,7 +11,7 @@ use super::{Ui, use_view};
 use crate::player::Pace;
 use web_sys::HtmlInputElement;
 
-/// The buttons and the clock.
+/// The playback buttons and the clock.
 #[component]
 pub fn Transport(ui: &Ui) -> Html {
     let head = use_view(
@@ -45,7 +45,7 @@ pub fn Transport(ui: &Ui) -> Html {
     }
 }
 
-/// How fast time passes, if it does; opened, the paces that there are.
+/// Renders the speed menu. Its label shows the playback rate, or that playback is paused.
 fn pace_menu(ui: &Ui, pace: raftworks_view::pace::Pace, playing: bool) -> Html {
     use raftworks_view::pace::{FIXED, Pace, SLIDER_STEPS, slider_of, speed_of};
     let choose = |to: Pace| {

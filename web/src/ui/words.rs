@@ -1,5 +1,5 @@
-//! The words beside the picture: where the reader is, one sentence, and what can be
-//! answered to it.
+//! The caption pane next to the cluster view: scenario title, current caption, questions and
+//! notices.
 
 use raftworks_view::command::{Command, Offer, offers};
 use raftworks_view::command_name;
@@ -16,26 +16,26 @@ use super::{Ui, use_view};
 use crate::player::{Pace, Player};
 use crate::ui::question::use_question;
 
-/// A longer sentence is smaller, in characters.
+/// Length in characters above which a headline uses a smaller font.
 const LONG: usize = 74;
 
-/// Properties of [`Words`].
+/// Properties of [`CaptionPane`].
 #[derive(Properties, PartialEq)]
 pub struct WordsProps {
-    /// The page.
+    /// Shared UI context.
     pub ui: Ui,
-    /// What a room says instead of the story.
+    /// Content that replaces the caption and its question.
     #[prop_or_default]
     pub instead: Option<Html>,
-    /// What a room says of the sentence, before the question.
+    /// Content between the caption and its question.
     #[prop_or_default]
     pub after: Option<Html>,
-    /// What a room adds below.
+    /// Content at the bottom of the pane.
     #[prop_or_default]
     pub children: Html,
 }
 
-/// The words.
+/// The caption pane.
 #[component]
 pub fn Words(props: &WordsProps) -> Html {
     let (ui, player) = (&props.ui, &props.ui.player);
@@ -84,7 +84,7 @@ pub fn Words(props: &WordsProps) -> Html {
     }
 }
 
-/// What the reader should be told, and why the run was stopped.
+/// Renders the dismissible notice and the reason why the run was aborted, if there are any.
 pub fn notices(player: &Player, notice: Option<&str>, finding: Option<&str>) -> Html {
     let player = player.clone();
     let dismiss = move |_: MouseEvent| player.dismiss();
@@ -101,7 +101,8 @@ pub fn notices(player: &Player, notice: Option<&str>, finding: Option<&str>) -> 
     }
 }
 
-/// Where the reader is, and what can be done with that: the title opens the menu.
+/// Renders the scenario title, which opens a menu, and the chapter number, seed or modification
+/// mark.
 fn place(ui: &Ui, header: &HeaderView, key: Option<&'static str>) -> Html {
     let is_told = ui.page.room == Room::Learn;
     let chapter = key.and_then(scenarios::chapter).filter(|_| is_told);
@@ -134,7 +135,8 @@ fn place(ui: &Ui, header: &HeaderView, key: Option<&'static str>) -> Html {
     }
 }
 
-/// The large sentence, what follows it, and the paper's words.
+/// Renders a caption: the headline, the details and, for an event, its description in the paper's
+/// terms.
 pub fn sentence(narration: &Narration) -> Html {
     html! {
         <div class="sentence" data-part="sentence" aria-live="polite">
@@ -149,13 +151,13 @@ pub fn sentence(narration: &Narration) -> Html {
     }
 }
 
-/// The large sentence.
+/// Renders the headline of a caption.
 pub fn headline(text: &str) -> Html {
     let is_long = text.chars().count() > LONG;
     html! { <h1 class={classes!("say", is_long.then_some("is-long"))}>{ text }</h1> }
 }
 
-/// A part of a text: shapes stand behind the words that name them.
+/// Renders a caption fragment: either text, or an inline icon for the term before it.
 fn draw(piece: &Piece, term_class: &str) -> Html {
     match piece {
         Piece::Words(words) => html! { { words } },

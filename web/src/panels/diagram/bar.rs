@@ -1,4 +1,4 @@
-//! The buttons above the diagram.
+//! Toolbar of the sequence diagram: zoom, pan, axis, filters and export.
 
 use yew::html::Scope;
 use yew::prelude::*;
@@ -53,7 +53,7 @@ pub(super) fn bar(diagram: &Diagram, link: &Scope<Diagram>) -> Html {
     }
 }
 
-/// What is shown, and what is left out.
+/// Renders the menu that filters event categories and lanes.
 fn choices(diagram: &Diagram, link: &Scope<Diagram>) -> Html {
     let (servers, clients) = diagram.lanes;
     let box_for = |key: String, label: String, on: bool, message: Callback<Event>| {

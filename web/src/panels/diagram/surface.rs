@@ -1,5 +1,7 @@
-//! What is drawn on, and what is known of it: the window, the reader's choice,
-//! and what stands out. Shared by the component and the frames of the player.
+//! Drawing state of the sequence diagram: canvas, visible range, filter and highlight.
+//!
+//! It is shared between the Yew component and the player's frame callback, hence the interior
+//! mutability.
 
 use std::cell::{Cell, RefCell};
 
@@ -20,12 +22,12 @@ use raftworks_view::diagram::{
 };
 use raftworks_view::words;
 
-/// The height of the axis above the lanes, in pixels.
+/// Height of the axis above the lanes, in CSS pixels.
 pub(super) const AXIS: f64 = 22.0;
-/// Room for the names of lanes in a file.
+/// Width of the lane labels in exported images, in CSS pixels.
 const MARGIN: f64 = 64.0;
 
-/// The surface of the diagram.
+/// The diagram's canvas, and the state needed to paint it.
 #[derive(Default)]
 pub(super) struct Surface {
     pub(super) canvas: NodeRef,
@@ -34,15 +36,16 @@ pub(super) struct Surface {
     pub(super) window: Cell<Window>,
     pub(super) choice: RefCell<Choice>,
     pub(super) chosen: Cell<Chosen>,
-    /// The event under the pointer.
+    /// Index of the event under the pointer.
     pub(super) hover: Cell<Option<u64>>,
-    /// The message that was chosen last, the event in which it left, and its
-    /// receiver's lane: known here even when it is not on its way any more.
+    /// The last selected message, with its send event and its receiver's lane. Kept so that the
+    /// message stays highlighted when it is no longer in flight.
     pub(super) message: Cell<Option<(MessageId, (u64, usize))>>,
     colours: RefCell<canvas::Colours>,
 }
 
-/// What stands out because of what is selected.
+/// Returns the highlight for a selection. `last_message` locates a message that is no longer in
+/// flight.
 pub(super) fn chosen_by(
     selection: Selection,
     run: &Run,
@@ -76,7 +79,7 @@ impl Surface {
         Some(plot)
     }
 
-    /// Draws, when there is something to draw on.
+    /// Paints the diagram, if the canvas is mounted and has a size.
     pub(super) fn draw(&self, run: &Run, now_us: u64) {
         let Some(canvas) = self.canvas.cast::<HtmlCanvasElement>() else {
             return;
@@ -121,7 +124,7 @@ impl Surface {
         Some(draw(&plot, chosen, now, &underway(run, now_us, &choice)))
     }
 
-    /// What is shown, with the names of the lanes.
+    /// Returns the display list with lane labels added, for export.
     fn named(&self, run: &Run, now_us: u64) -> Option<Picture> {
         let mut picture = self.picture(run, now_us)?;
         let choice = self.choice.borrow();
@@ -141,13 +144,13 @@ impl Surface {
         Some(picture)
     }
 
-    /// What is shown, as an SVG file.
+    /// Renders the visible range as an SVG document.
     pub(super) fn svg(&self, run: &Run, now_us: u64) -> String {
         let picture = self.named(run, now_us).unwrap_or_default();
         picture.to_svg(&self.colours.borrow().1)
     }
 
-    /// What is shown, on a canvas of its own, twice as fine.
+    /// Renders the visible range to a new canvas, at twice the resolution.
     pub(super) fn copy(&self, run: &Run, now_us: u64) -> Option<HtmlCanvasElement> {
         let canvas = browser::document()?.create_element("canvas").ok()?;
         let canvas: HtmlCanvasElement = canvas.dyn_into().ok()?;
@@ -156,14 +159,14 @@ impl Surface {
         Some(canvas)
     }
 
-    /// The event nearest to a place.
+    /// Returns the index of the nearest event within `radius` pixels of a point.
     pub(super) fn nearest(&self, run: &Run, x: f64, y: f64, reach: f64) -> Option<u64> {
         let choice = self.choice.borrow();
         self.plot(run, &choice, self.size.get().0)?
             .nearest(x, y, reach)
     }
 
-    /// Whether a place is nearer to where a message left than to where it ended.
+    /// Returns whether `x` is closer to the start of an event's message arrow than to its end.
     pub(super) fn is_near_start(&self, run: &Run, number: u64, x: f64) -> bool {
         let choice = self.choice.borrow();
         let plot = self.plot(run, &choice, self.size.get().0);
@@ -174,7 +177,7 @@ impl Surface {
         matches!(spot, Some(Spot::Arrow { from, to }) if x < f64::midpoint(from.0, to.0))
     }
 
-    /// The time at a place.
+    /// Returns the simulated time at an x coordinate, in microseconds.
     pub(super) fn time_at(&self, run: &Run, x: f64) -> u64 {
         let window = self.window.get();
         let place = window.from + x / self.size.get().0.max(1.0) * window.span;
@@ -190,7 +193,8 @@ impl Surface {
         end_of(&self.window.get(), run.frontier(), run.frontier_time().0)
     }
 
-    /// Zooms, around a place or around the playhead.
+    /// Zooms around the x coordinate `at`. Defaults to the playhead if it is visible, and otherwise
+    /// to the centre.
     pub(super) fn zoom(&self, factor: f64, at: Option<f64>, run: &Run, head: Playhead) {
         let mut window = self.window.get();
         let now = if window.compact {
@@ -210,28 +214,28 @@ impl Surface {
         self.window.set(window);
     }
 
-    /// Moves by a part of what is shown.
+    /// Pans by a fraction of the visible range.
     pub(super) fn pan(&self, part: f64, run: &Run) {
         let mut window = self.window.get();
         window.pan(part, self.end(run));
         self.window.set(window);
     }
 
-    /// Shows the whole run.
+    /// Zooms to fit the whole run.
     pub(super) fn fit(&self, run: &Run) {
         let mut window = self.window.get();
         window.fit(self.end(run));
         self.window.set(window);
     }
 
-    /// Keeps the playhead in sight from now on, or no more.
+    /// Toggles following the playhead.
     pub(super) fn follow(&self) {
         let mut window = self.window.get();
         window.follows = !window.follows;
         self.window.set(window);
     }
 
-    /// Counts events and not time, or the other way.
+    /// Sets the axis to event indexes if `compact` is set, and otherwise to time.
     pub(super) fn turn(&self, compact: bool, run: &Run, head: Playhead) {
         if let Some(outline) = run.outline() {
             let mut window = self.window.get();
@@ -249,7 +253,7 @@ impl Surface {
     }
 }
 
-/// The messages whose end is not in the outline yet.
+/// Returns arrows for in-flight messages whose delivery has not been simulated yet.
 fn underway(run: &Run, now_us: u64, choice: &Choice) -> Vec<Underway> {
     if run.moment() < run.frontier() {
         return Vec::new();
