@@ -1,5 +1,5 @@
-//! How long it takes to seal a message and to open it, for each protection: where the
-//! simulator's costs come from (`Protection::cost_us`).
+//! Benchmark of sealing and opening one message at each protection level. The simulated costs in
+//! `Protection::cost_us` are based on its results.
 
 use std::time::Instant;
 

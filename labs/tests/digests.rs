@@ -18,12 +18,12 @@ wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
 
 const GOLDEN: &str = include_str!("digests.txt");
 
-/// How many seeds of a swarm there are.
+/// Number of fuzzer seeds to run.
 const SWARM_SEEDS: u64 = 30;
-/// How many seeds each scenario is run with.
+/// Number of seeds to run for each scenario.
 const SEEDS: usize = 5;
 
-/// One line per scenario and seed: name, seed, number of events, digest.
+/// Returns one line per scenario and seed, with the name, seed, event count and digest.
 fn digests() -> String {
     let mut lines = String::new();
     for file in scenarios::LIST {

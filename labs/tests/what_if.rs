@@ -1,7 +1,7 @@
-//! What the quorum laboratory says of a cluster is what happens to it: servers are taken off
-//! at random, or the network is cut in two, and writes go on or do not.
+//! Checks the quorum analysis against the simulator. Each case crashes random servers or partitions
+//! the network, and asserts that writes keep committing exactly when the analysis predicts it.
 //!
-//! `WHAT_IFS` says how many are tried.
+//! Set the `WHAT_IFS` environment variable to change the number of cases.
 
 use std::cell::Cell;
 use std::fmt::Write as _;
@@ -12,13 +12,14 @@ use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use raftworks_labs::quorum::tolerance::Quorums;
 use raftworks_sim::{Host, Run, Scenario, Time};
 
-/// Who decides in a cluster.
+/// The quorum rules of the cluster under test.
 #[derive(Clone, Copy, Debug)]
 enum Deciding {
     Majorities,
-    /// The last server keeps no commands.
+    /// The last server is a witness.
     WithWitness,
-    /// So many more than a majority elect, and the fewer commit.
+    /// The election quorum is this much larger than a majority, and the commit quorum
+    /// correspondingly smaller.
     Flexible(u64),
 }
 
@@ -30,7 +31,8 @@ fn deciding() -> impl Strategy<Value = Deciding> {
     ]
 }
 
-/// A scenario in which some servers, as bits, are off from 2 s on, or apart from the rest.
+/// Returns a scenario in which the servers in the bitmask `affected` crash or are partitioned from
+/// the rest at 2 s.
 fn scenario(servers: u64, deciding: Deciding, some: u8, is_cut: bool) -> String {
     let list = |wanted: u8| {
         let ids = (1..=servers).filter(|id| wanted & 1 << (id - 1) != 0);
@@ -41,7 +43,7 @@ fn scenario(servers: u64, deciding: Deciding, some: u8, is_cut: bool) -> String 
     match deciding {
         Deciding::WithWitness if servers > 2 => write!(text, " witnesses {servers}").unwrap(),
         Deciding::Flexible(more) => {
-            // Elections meet each other and every commit.
+            // Election quorums must overlap each other and every commit quorum.
             let election = (servers / 2 + 1 + more).min(servers);
             write!(text, " quorums {election} {}", servers + 1 - election).unwrap();
         }
@@ -65,7 +67,7 @@ fn what_the_laboratory_says_is_what_happens() {
         failure_persistence: None,
         ..Config::default()
     };
-    // The same ones each time.
+    // Use a fixed seed so that the test is reproducible.
     let random = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
     let worked = Cell::new(0);
     let what_ifs = (2..=7_u64, deciding(), any::<u8>(), any::<bool>());
@@ -80,7 +82,7 @@ fn what_the_laboratory_says_is_what_happens() {
             let world = run.world();
             let quorums = Quorums::of(world.hosts()[0].node().configuration()).unwrap();
             let predicted = quorums.outlook(&quorums.reach(world)).works;
-            // After an election, or after all have given up.
+            // Leave time for a new election, if one is possible.
             run.seek_time(Time(8_000_000));
             let before = committed(&run);
             run.seek_time(Time(10_000_000));

@@ -1,4 +1,5 @@
-//! `raftworks plan leader`: estimates the commit latency for each choice of leader.
+//! The `raftworks plan leader` command, which estimates the commit latency for each possible
+//! leader.
 
 use std::path::PathBuf;
 use std::sync::Arc;

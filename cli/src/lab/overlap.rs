@@ -1,11 +1,11 @@
-//! The output of `raftworks plan quorum` when two quorums do not overlap.
+//! Report that `raftworks plan quorum` prints when two quorums do not overlap.
 
 use raftworks_labs::quorum::overlap::{Apart, Risk};
 use serde_json::json;
 
 use super::{conclude, numbers, set};
 
-/// Reports the two disjoint quorums and what they could cause.
+/// Prints the two disjoint quorums and the safety violation that they allow.
 pub(super) fn run(apart: &Apart, json: bool) -> Result<u8, String> {
     let quorums = apart.quorums.each_ref().map(|ids| numbers(ids));
     let [first, second] = quorums.each_ref().map(|ids| set(ids));

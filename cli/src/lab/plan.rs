@@ -1,4 +1,4 @@
-//! `raftworks plan quorum --to`: the steps of a membership change.
+//! The `--to` option of `raftworks plan quorum`, which lists the steps of a membership change.
 
 use raftworks_labs::quorum::plan::{NoWay, Step, Warning, Way, plan};
 use raftworks_sim::{Configuration, ServerId};
@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::conclude;
 use super::table::{cells, table};
 
-/// Both ways to change the membership.
+/// Plans for the same membership change, with single-server changes and with joint consensus.
 #[derive(Serialize)]
 struct Report {
     /// `None` if single-server changes would be unsafe, because old and new quorums need not
@@ -30,7 +30,7 @@ struct PlanStep {
     is_joint: bool,
 }
 
-/// Prints both plans. `down` is the probability that a server is down.
+/// Prints both plans, assuming that each server is down with probability `failure_probability`.
 pub(super) fn run(
     from: &Configuration,
     to: &[ServerId],

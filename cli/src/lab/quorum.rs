@@ -1,4 +1,5 @@
-//! `raftworks plan quorum`: the fault tolerance and availability of a configuration.
+//! The `raftworks plan quorum` command, which reports the fault tolerance and availability of a
+//! configuration.
 
 use clap::Args;
 use raftworks_labs::quorum;
@@ -89,7 +90,7 @@ fn weight(text: &str) -> Result<(ServerId, u32), String> {
     parsed.ok_or_else(|| "expected a server and its weight, such as 1=3".to_owned())
 }
 
-/// The analysis of a configuration whose quorums overlap.
+/// Analysis of a configuration whose quorums overlap.
 #[derive(Serialize)]
 struct Report {
     fault_tolerance: usize,

@@ -1,4 +1,4 @@
-//! `raftworks attack`: runs each attack against each level of message protection.
+//! The `raftworks attack` command, which runs each attack against each level of message protection.
 
 use std::fmt::Write as _;
 use std::fs::File;
@@ -23,7 +23,7 @@ use crate::diagnostic::with_help;
 use crate::exit::{SUCCESS, print, print_data, verdict, warning};
 use crate::{input, moment};
 
-/// The size limit for an evidence file.
+/// Maximum number of bytes read from an evidence file.
 const MOST_BYTES: u64 = 1 << 20;
 
 /// Arguments of `raftworks attack`.

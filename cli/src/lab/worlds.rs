@@ -1,4 +1,4 @@
-//! `raftworks crdt`: runs the same workload on Raft and on CRDTs.
+//! The `raftworks crdt` command, which runs the same workload on Raft and on CRDTs.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};

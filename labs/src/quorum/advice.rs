@@ -1,30 +1,34 @@
-//! Would other voters keep the cluster in service for longer?
+//! Recommends adding or removing voters when that would improve a cluster's availability.
 
 use raftworks_sim::{Members, Quorums as Sizes, ServerId};
 
 use crate::quorum::tolerance::Quorums;
 
-/// The fewest voters that a cluster is advised to have: any fewer, and the loss of one disk
-/// leaves a single copy.
+/// Smallest recommended number of voters. With fewer, losing one disk leaves a single copy of the
+/// data.
 const FEWEST: usize = 3;
-/// The most voters that are judged. All sets of them are tried whenever the cluster changes.
+/// Largest number of voters to analyze. The analysis enumerates every subset of them each time the
+/// cluster changes.
 const MOST: usize = 10;
-/// Less than half a minute a year is no reason for a change.
+/// Smallest availability gain that justifies a change: about 30 seconds per year.
 const NOTICED: f64 = 1e-6;
 
-/// Voters that do better, with what is gained.
+/// A recommended set of voters and the improvement that it brings.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Advice {
-    /// Who should vote.
+    /// The recommended voters.
     pub voters: Vec<ServerId>,
-    /// How many may fail, whichever they are: now, and then.
+    /// Worst-case number of tolerated failures, before and after the change.
     pub failures: (usize, usize),
-    /// Which part of the time the cluster works: now, and then.
+    /// Availability, from 0 to 1, before and after the change.
     pub availability: (f64, f64),
 }
 
-/// The better voters: an odd number of them. `others` could join, the first ones first;
-/// `goes` is who would leave. `down` is the part of the time in which each server is down.
+/// Recommends an odd number of voters with higher availability, if there is one.
+///
+/// `spares` lists the servers that could be added, in order of preference, and `removable` is the
+/// voter to remove if there are too few spares. `failure_probability` is the fraction of the time
+/// that each server is down.
 pub fn advice(
     members: &Members,
     others: &[ServerId],
@@ -32,7 +36,7 @@ pub fn advice(
     down: f64,
 ) -> Option<Advice> {
     let now = members.voters();
-    // Whoever chose something else than majorities knows why.
+    // Witnesses and custom quorum sizes are deliberate choices, so leave them alone.
     let is_plain = members.witnesses().is_empty();
     if !is_plain || members.quorums() != Sizes::majority(now.len()) || now.len() > MOST {
         return None;

@@ -1,18 +1,22 @@
-//! Quorums that need not meet: who would decide without knowing of whom, and what comes of it.
+//! Finds disjoint quorums in unsafe quorum rules, and the safety violation that they allow.
+//!
+//! Raft requires every election quorum to overlap every other election quorum and every commit
+//! quorum.
 
 use raftworks_sim::{ConfigurationError, DisjointQuorums, Members, Quorums, ServerId};
 
-/// What comes of quorums that share no server.
+/// The safety violation that two disjoint quorums allow.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Risk {
-    /// Both elect a leader in the same term.
+    /// Each quorum can elect its own leader in the same term.
     TwoLeaders,
-    /// The first elects a leader that knows nothing of what the second committed.
+    /// The first quorum can elect a leader that lacks entries committed by the second.
     LostWrite,
 }
 
 impl Risk {
-    /// The rule of Raft against it: a known run shows what happens without.
+    /// Returns the name of the Raft rule that prevents this violation. The scenario that disables
+    /// the rule demonstrates it.
     pub fn rule(self) -> &'static str {
         match self {
             Risk::TwoLeaders => "strict-majority",
@@ -21,16 +25,17 @@ impl Risk {
     }
 }
 
-/// Two quorums that share no server.
+/// Two quorums that have no server in common.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Apart {
-    /// What comes of it.
+    /// The violation that the quorums allow.
     pub risk: Risk,
-    /// Who they are.
+    /// The servers in each quorum.
     pub quorums: [Vec<ServerId>; 2],
 }
 
-/// Those that there would be if so many of these voters elected and committed.
+/// Returns two disjoint quorums of `voters`, if the given election and commit quorum sizes allow
+/// any.
 pub fn too_small(voters: &[ServerId], sizes: Quorums) -> Option<Apart> {
     let members = Members::new(voters.to_vec()).ok()?;
     match members.with_quorums(sizes) {
@@ -46,8 +51,11 @@ pub fn too_small(voters: &[ServerId], sizes: Quorums) -> Option<Apart> {
     }
 }
 
-/// Those that there would be if a majority of the servers that are heard of were enough.
-/// The silent ones may be cut off only, and then they count themselves, too.
+/// Returns the disjoint quorums that arise if majorities are counted among reachable servers only,
+/// or `None` if either group is empty.
+///
+/// The unreachable servers may be partitioned rather than down, in which case they form a majority
+/// among themselves too.
 pub fn recounted(heard: &[ServerId], silent: &[ServerId]) -> Option<Apart> {
     let majority = |side: &[ServerId]| side.iter().copied().take(side.len() / 2 + 1).collect();
     let has_both = !heard.is_empty() && !silent.is_empty();
@@ -76,7 +84,7 @@ mod tests {
         for safe in [(3, 3), (4, 2), (5, 1)] {
             assert_eq!(risk(safe.0, safe.1), None, "{safe:?}");
         }
-        // Paxos would allow the second.
+        // Flexible Paxos would allow (2, 4), but in Raft two election quorums must also overlap.
         assert_eq!(risk(2, 2), Some((Risk::TwoLeaders, 2, 2)));
         assert_eq!(risk(2, 4), Some((Risk::TwoLeaders, 2, 2)));
         assert_eq!(risk(3, 2), Some((Risk::LostWrite, 3, 2)));

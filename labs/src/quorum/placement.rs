@@ -1,16 +1,21 @@
-//! Who should lead? A leader has confirmed a write when the quickest servers that it takes have
-//! stored it, so that in a cluster of several places it matters where the leader is.
+//! Leader placement: estimates the commit latency for each possible leader.
+//!
+//! A write commits as soon as the fastest quorum has stored it, so in a cluster that spans several
+//! sites, the latency depends on where the leader is.
 
 use raftworks_sim::world::settings::{Distribution, Span};
 use raftworks_sim::{Configuration, Index, ServerId, World};
 
-/// How long it takes until a write is committed if each of those leads who can: about, in
-/// microseconds, the quickest first.
+/// Returns each possible leader with its estimated commit latency in microseconds, fastest first.
+///
+/// The estimate uses median link and disk latencies. Witnesses, servers that are down or paused,
+/// and servers that cannot reach a commit quorum are omitted.
 pub fn leaders(world: &World, configuration: &Configuration) -> Vec<(ServerId, u64)> {
     let voters = configuration.all().into_iter();
     let full = voters.filter(|id| configuration.is_voter(*id) && !configuration.is_witness(*id));
     let commits = |id: ServerId| {
-        // The highest number that a quorum reaches is that of those who are the soonest.
+        // `quorum_index` finds the highest value that a quorum has reached. Inverting the latencies
+        // makes it find the earliest time by which a quorum has acknowledged.
         let soonest = |other| Index(u64::MAX - stored(world, id, other).unwrap_or(u64::MAX));
         let reached = configuration.quorum_index(soonest);
         let runs = stored(world, id, id).is_some();
@@ -21,7 +26,8 @@ pub fn leaders(world: &World, configuration: &Configuration) -> Vec<(ServerId, u
     all
 }
 
-/// After how long a leader knows that a server has stored what it got from its client.
+/// Returns the time from the leader receiving a write until it knows that `server` has stored it,
+/// or `None` if `server` is unavailable.
 fn stored(world: &World, leader: ServerId, server: ServerId) -> Option<u64> {
     let host = world
         .host(server)
@@ -39,7 +45,7 @@ fn stored(world: &World, leader: ServerId, server: ServerId) -> Option<u64> {
     Some(travels(leader, server)? + disk + travels(server, leader)?)
 }
 
-/// What half of all draws stay below.
+/// Returns the median of a delay distribution, in microseconds.
 pub(crate) fn middle(span: Span) -> u64 {
     match span.shape {
         Distribution::Uniform => span.min_us.midpoint(span.max_us),
@@ -81,7 +87,7 @@ mod tests {
         assert_eq!(of(&world), left);
     }
 
-    /// What is forecast is what happens, but for the way from the client and back.
+    /// The measured latency should equal the estimate plus the client's round trip of 4 ms.
     #[test]
     fn commits_take_as_long_as_forecast() {
         for (leads, takes) in [(3, 5.0), (1, 61.0)] {

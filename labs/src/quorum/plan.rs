@@ -1,8 +1,7 @@
-//! From these voters to those, step by step, and what the cluster tolerates at each.
+//! Plans a membership change and reports the fault tolerance after each step.
 //!
-//! Newcomers receive the log before they vote (dissertation 4.2.1). Those who come do so
-//! before the others go, so that the cluster never tolerates less than it does at one of the
-//! ends.
+//! New servers join as learners before they vote (dissertation §4.2.1). Voters are added before any
+//! are removed, so the fault tolerance never drops below the lower of its initial and final values.
 
 use std::fmt;
 
@@ -13,48 +12,50 @@ use raftworks_sim::{
 
 use crate::quorum::tolerance::{Quorums, TooMany};
 
-/// How members change.
+/// The method used to change the membership.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Way {
-    /// One server at a time (dissertation 4.1).
+    /// Add or remove one voter at a time (dissertation §4.1).
     #[default]
     OneByOne,
-    /// All of them, by joint consensus (§6).
+    /// Change all voters at once, using joint consensus (§6).
     AtOnce,
 }
 
-/// What speaks against staying where a step leads.
+/// A reason not to remain in the configuration that a step produces.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Warning {
-    /// Fewer may fail than before.
+    /// The fault tolerance is lower than before the step.
     Fewer,
-    /// An even number of voters: as many may fail as with one less.
+    /// The number of voters is even, which tolerates no more failures than one voter fewer.
     Even,
 }
 
-/// One step.
+/// One step of a membership change, with the properties of the resulting configuration.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Step {
-    /// What the leader is asked for. Nothing where the step follows by itself.
+    /// The change to request from the leader, or `None` if the leader takes this step
+    /// automatically.
     pub change: Option<MemberChange>,
-    /// Whether two sets of members decide then.
+    /// Whether the configuration is joint.
     pub is_joint: bool,
-    /// How many vote then.
+    /// Number of voters.
     pub voters: usize,
-    /// How many of them may fail, whichever they are.
+    /// Number of voter failures that are tolerated in the worst case.
     pub failures: usize,
-    /// Which part of the time the cluster would work, if it stayed so.
+    /// Availability, from 0 to 1, if the cluster remained in this configuration.
     pub availability: f64,
-    /// What speaks against that.
+    /// A reason not to remain in this configuration, if there is one.
     pub warning: Option<Warning>,
 }
 
-/// Why there is no way.
+/// Error returned when a membership change cannot be planned.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum NoWay {
-    /// These cannot be members, or not after those.
+    /// A configuration in the plan is invalid, or its quorums do not overlap those of the previous
+    /// one.
     Members(ConfigurationError),
-    /// They cannot be judged.
+    /// A configuration has too many voters to analyze.
     TooMany(TooMany),
 }
 
@@ -79,9 +80,15 @@ impl From<TooMany> for NoWay {
     }
 }
 
-/// The steps from a configuration to one of these voters. A leader that goes does so last,
-/// since another one must be elected then. `down` is the part of the time in which each
-/// server is down.
+/// Returns the steps that change the voters of `from` to `to`.
+///
+/// If `leader` has to leave, it is removed last, because its removal forces an election.
+/// `failure_probability` is the fraction of the time that each server is down.
+///
+/// # Errors
+///
+/// Fails if `to` is not a valid set of voters, a single-server change would be unsafe, or there are
+/// too many voters to analyze.
 pub fn plan(
     from: &Configuration,
     to: &[ServerId],
@@ -141,7 +148,7 @@ fn settings_of(members: &Members) -> MemberSettings {
     }
 }
 
-/// How far the members have come.
+/// A plan under construction, with the membership after its last step.
 struct Path {
     members: MemberSettings,
     failures: usize,
@@ -150,7 +157,7 @@ struct Path {
 }
 
 impl Path {
-    /// Notes a step to this configuration.
+    /// Appends a step that results in configuration `next`.
     fn go(&mut self, change: Option<MemberChange>, next: &Configuration) -> Result<(), NoWay> {
         let quorums = Quorums::of(next)?;
         let (failures, voters) = (quorums.guaranteed_failures(), quorums.voters().len());
@@ -171,8 +178,8 @@ impl Path {
         Ok(())
     }
 
-    /// Lets those receive the log that do not yet. Who votes stays the same, so that it takes
-    /// one change for all.
+    /// Adds the joining servers as learners, unless they already are. The voters do not change, so
+    /// a single step can add all of them.
     fn teach(&mut self, come: &[ServerId]) -> Result<(), NoWay> {
         let strangers = come.iter().filter(|id| !self.members.learners.contains(id));
         let strangers: Vec<ServerId> = strangers.copied().collect();
@@ -194,7 +201,8 @@ impl Path {
         Ok(())
     }
 
-    /// One server comes or goes. Sizes of quorums that were set by hand end with that.
+    /// Appends a step that adds or removes one voter. This resets custom quorum sizes to
+    /// majorities.
     fn one(
         &mut self,
         change: MemberChange,
@@ -210,7 +218,7 @@ impl Path {
         }
     }
 
-    /// All come and go together: first both sets decide, then the new one alone.
+    /// Appends the two steps of joint consensus: entering the joint configuration and leaving it.
     fn all(&mut self, target: &Members) -> Result<(), NoWay> {
         let before = self.members.build()?;
         let them = &mut self.members;
@@ -237,7 +245,7 @@ mod tests {
         ids.into_iter().map(ServerId).collect()
     }
 
-    /// What is asked for, how many may fail then, and the warning.
+    /// Formats each step of a plan as its change, fault tolerance and warning.
     fn steps(from: &str, to: impl IntoIterator<Item = u64>, way: Way) -> Vec<String> {
         let text = format!("servers 9\nmembers {from}\n");
         let scenario = raftworks_sim::Scenario::parse(&text).unwrap();
@@ -263,7 +271,7 @@ mod tests {
                 "add voter 5: 2",
             ]
         );
-        // The leader goes last.
+        // The leader is removed last.
         assert_eq!(
             steps("1 2 3 learners 4", [4, 3], Way::OneByOne),
             ["add voter 4: 1 Even", "remove 2: 1", "remove 1: 0 Fewer",]

@@ -1,33 +1,47 @@
-//! How many servers may fail?
+//! Computes the fault tolerance and availability of a configuration.
 //!
-//! Every set of voters is tried, with the core's own rules for who may decide. So one
-//! answer covers majorities, joint configurations, witnesses and quorums of other sizes.
+//! The analysis tests every subset of the voters against the Raft implementation's own quorum
+//! rules. The same code therefore covers majorities, joint configurations, witnesses and flexible
+//! quorum sizes, at a cost that is exponential in the number of voters.
+//!
+//! ```
+//! use raftworks_labs::quorum::Quorums;
+//! use raftworks_sim::{Configuration, ServerId};
+//!
+//! let configuration = Configuration::new((1..=3).map(ServerId).collect()).unwrap();
+//! let quorums = Quorums::of(&configuration).unwrap();
+//! assert_eq!(quorums.guaranteed_failures(), 1);
+//!
+//! // Each server is down 1% of the time.
+//! let availability = quorums.availability(|_| 0.01, &[]);
+//! assert!((availability - 0.999_702).abs() < 1e-9);
+//! ```
 
 use std::fmt;
 
 use raftworks_sim::check::availability::{self, Service};
 use raftworks_sim::{Configuration, Index, ServerId, World};
 
-/// The most voters of which all sets are tried.
+/// Maximum number of voters that can be analyzed.
 pub const MOST_VOTERS: usize = 16;
 
-/// Voters, as bits: the lowest stands for the first of them.
+/// A set of voters as a bitmask, in which bit `i` represents the voter at index `i`.
 type Set = u32;
 
-/// Which sets of voters can elect a leader and commit.
+/// The subsets of a configuration's voters that can elect a leader and commit entries.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Quorums {
     voters: Vec<ServerId>,
-    /// Who could lead: everybody but witnesses.
+    /// Voters that can become leader, which excludes witnesses.
     full: Set,
-    /// For each set, whether it can elect a leader, and whether it can commit.
+    /// Whether each subset can elect a leader and whether it can commit, indexed by bitmask.
     able: Vec<(bool, bool)>,
 }
 
-/// Why a configuration cannot be judged.
+/// Error returned when a configuration has more than [`MAX_VOTERS`] voters.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TooMany(
-    /// How many voters it has.
+    /// The number of voters in the configuration.
     pub usize,
 );
 
@@ -39,7 +53,7 @@ impl fmt::Display for TooMany {
 }
 
 impl Quorums {
-    /// Those of a configuration.
+    /// Enumerates the quorums of `configuration`. Fails if it has more than [`MAX_VOTERS`] voters.
     pub fn of(configuration: &Configuration) -> Result<Quorums, TooMany> {
         let all = configuration.all().into_iter();
         let voters: Vec<ServerId> = all.filter(|&id| configuration.is_voter(id)).collect();
@@ -59,8 +73,10 @@ impl Quorums {
         Ok(Quorums { voters, full, able })
     }
 
-    /// Those of voters of whom some count more than others: more than half of all that
-    /// counts decides (Gifford, 1979). The core has no such configuration.
+    /// Enumerates the quorums for weighted voting, in which a quorum needs more than half of the
+    /// total weight (Gifford, 1979). Fails if there are more than [`MAX_VOTERS`] voters.
+    ///
+    /// This is for analysis only: the Raft implementation does not support weights.
     pub fn weighted(weights: &[(ServerId, u32)]) -> Result<Quorums, TooMany> {
         if weights.len() > MOST_VOTERS {
             return Err(TooMany(weights.len()));
@@ -80,7 +96,7 @@ impl Quorums {
         })
     }
 
-    /// All who vote.
+    /// Returns all voters.
     pub fn voters(&self) -> &[ServerId] {
         &self.voters
     }
@@ -103,7 +119,8 @@ impl Quorums {
         inside.map(|(_, id)| *id).collect()
     }
 
-    /// The sets for which this is so, but for none of which one server less is enough.
+    /// Returns the sets that satisfy `predicate` but stop doing so if any one server is removed,
+    /// smallest first.
     fn smallest(&self, so: impl Fn(Set) -> bool) -> Vec<Vec<ServerId>> {
         let minimal =
             (0..=self.all()).filter(|&set| so(set) && each(set).all(|one| !so(set & !one)));
@@ -112,32 +129,33 @@ impl Quorums {
         sets
     }
 
-    /// The smallest sets that can elect a leader and commit.
+    /// Returns the minimal sets of voters that can both elect a leader and commit.
     pub fn minimal_quorums(&self) -> Vec<Vec<ServerId>> {
         self.smallest(|set| self.can(set))
     }
 
-    /// The smallest sets without which nobody can.
+    /// Returns the minimal sets of voters whose failure leaves no quorum.
     pub fn minimal_blocking_sets(&self) -> Vec<Vec<ServerId>> {
         self.smallest(|set| !self.can(self.all() & !set))
     }
 
-    /// How many may fail, whichever they are.
+    /// Returns the number of failures that are tolerated, regardless of which voters fail.
     pub fn guaranteed_failures(&self) -> usize {
         let blocking = (0..=self.all()).filter(|&set| !self.can(self.all() & !set));
         let smallest = blocking.map(Set::count_ones).min();
         smallest.map_or(0, |size| size.saturating_sub(1) as usize)
     }
 
-    /// How many may fail if they are the right ones.
+    /// Returns the largest number of failures that can be tolerated if the most favorable voters
+    /// fail.
     pub fn lucky_failures(&self) -> usize {
         let quorums = (0..=self.all()).filter(|&set| self.can(set));
         let smallest = quorums.map(Set::count_ones).min();
         smallest.map_or(0, |size| self.voters.len().saturating_sub(size as usize))
     }
 
-    /// For each voter, of how many quorums it makes one (Banzhaf, 1965): none for whom
-    /// nothing ever depends on.
+    /// Returns each voter's Banzhaf score: the number of quorums that would not be quorums without
+    /// it (Banzhaf, 1965). A voter with a score of zero never affects a decision.
     pub fn decisive(&self) -> Vec<usize> {
         let of = |place: usize| {
             let one: Set = 1 << place;
@@ -147,8 +165,11 @@ impl Quorums {
         (0..self.voters.len()).map(of).collect()
     }
 
-    /// Which part of the time the cluster works, when each server is down for this part of
-    /// it, and groups of them, such as those of a site, all at once for these parts.
+    /// Returns the probability that a quorum is up.
+    ///
+    /// Each server is down independently with the probability given by `down_probability`. Each
+    /// element of `failure_domains` is a group of servers, such as a site, and the probability that
+    /// the whole group is down at once.
     pub fn availability(
         &self,
         down: impl Fn(ServerId) -> f64,
@@ -178,14 +199,15 @@ impl Quorums {
         (1.0 - part) * with + part * without
     }
 
-    /// How many more may fail, whichever they are, when these are down; none when nobody can
-    /// decide any more.
+    /// Returns the number of further failures that are tolerated in the worst case when the servers
+    /// in `down` have failed, or `None` if the quorum is already lost.
     pub fn more_failures(&self, down: &[ServerId]) -> Option<usize> {
         let up = set_of(&self.voters, |id| !down.contains(id));
         self.can(up).then(|| self.margin(up, |set| self.can(set)))
     }
 
-    /// How many of these may fail, whichever they are, so that it still works.
+    /// Returns the largest number of servers that can be removed from `up`, in any combination,
+    /// with `works` still holding.
     fn margin(&self, up: Set, works: impl Fn(Set) -> bool) -> usize {
         let down_to = |count: u32| {
             let subsets = (0..=self.all()).filter(|set| set & !up == 0);
@@ -196,7 +218,8 @@ impl Quorums {
         counts.take_while(|&count| down_to(count)).count()
     }
 
-    /// What of a cluster decides how it stands, as the simulator's own outlook sees it.
+    /// Captures the state of `world` that affects fault tolerance, as seen by the simulator's own
+    /// quorum analysis.
     pub fn reach(&self, world: &World) -> Reach {
         let now = availability::Outlook::new(world);
         let both = |a, b| a == b || (now.gets_through(a, b) && now.gets_through(b, a));
@@ -210,12 +233,13 @@ impl Quorums {
         }
     }
 
-    /// How a cluster stands, with logs that have caught up.
+    /// Returns the fault tolerance of a cluster with the given connectivity, assuming that all logs
+    /// are up to date.
     pub fn outlook(&self, reach: &Reach) -> Outlook {
         let works = |up: Set| {
             each(up & self.full).any(|one| {
                 let reached = reach.reached.get(one.trailing_zeros() as usize);
-                // Who leads already needs no votes.
+                // The current leader needs only a commit quorum, not an election quorum.
                 let can = |set| self.can(set) || (one == reach.leads && self.commits(set));
                 reached.is_some_and(|reached| can(up & reached))
             })
@@ -237,7 +261,8 @@ impl Quorums {
     }
 }
 
-/// Who runs, who reaches whom, and who leads.
+/// Snapshot of which voters are up, which can reach each other in both directions, and which is the
+/// leader.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Reach {
     up: Set,
@@ -245,14 +270,14 @@ pub struct Reach {
     leads: Set,
 }
 
-/// How a cluster stands.
+/// The remaining fault tolerance of a running cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Outlook {
-    /// Whether somebody can lead, and writes can be committed.
+    /// Whether some server can be leader and commit writes.
     pub works: bool,
-    /// How many more may fail, whichever they are.
+    /// Number of further failures that are tolerated in the worst case.
     pub more: usize,
-    /// Those of whom nobody may fail any more.
+    /// Servers that are a single point of failure.
     pub needed: Vec<ServerId>,
 }
 
@@ -261,7 +286,7 @@ fn set_of(voters: &[ServerId], wanted: impl Fn(&ServerId) -> bool) -> Set {
     places.fold(0, |set, (place, _)| set | 1 << place)
 }
 
-/// Each server of a set, alone.
+/// Iterates over the members of `set`, each as a singleton set.
 fn each(set: Set) -> impl Iterator<Item = Set> {
     (0..Set::BITS)
         .map(|place| 1 << place)
@@ -285,7 +310,7 @@ mod tests {
         Quorums::of(&members.into()).unwrap()
     }
 
-    /// Barlow and Proschan's k-out-of-n system; the figures are published ones.
+    /// Compares with published values for k-out-of-n systems (Barlow and Proschan).
     #[test]
     fn availability_is_exact() {
         let table = [
@@ -360,7 +385,7 @@ mod tests {
         assert_eq!(quorums.decisive(), [7, 1, 1, 1]);
         assert_eq!(quorums.minimal_quorums(), [[1, 2], [1, 3], [1, 4]].map(ids));
         assert_eq!(quorums.guaranteed_failures(), 0);
-        // The same for all is a majority.
+        // Equal weights are equivalent to a majority.
         let equal = [1, 2, 3].map(|id| (ServerId(id), 2));
         let equal = Quorums::weighted(&equal).unwrap();
         assert_eq!(equal.able.len(), 8);

@@ -1,4 +1,4 @@
-//! What notices an attack, and how often the same is seen where nobody attacks.
+//! Intrusion alerts, and an experiment that measures their true and false positives.
 
 use std::sync::Arc;
 
@@ -11,22 +11,22 @@ use raftworks_sim::{
 use super::{LONG_US, THREATS, is_followed, protect};
 use crate::experiment::outage::{can_commit, run_to_end};
 
-/// Something that an operator can be told at once.
+/// A suspicious condition that can be reported to an operator as soon as it occurs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Alarm {
-    /// A message was refused, since nobody who has the key sealed it.
+    /// A message was rejected because it failed authentication.
     Forged,
-    /// A message was refused, since it was there before.
+    /// A message was rejected as a replay.
     Repeated,
-    /// A message was refused, since it left too long ago.
+    /// A message was rejected because it had expired.
     TooOld,
-    /// For two seconds, nobody leads a majority.
+    /// No leader has been followed by a majority for two seconds.
     NoLeader,
-    /// A server signed two things that cannot both be true.
+    /// A server signed two conflicting messages.
     Contradiction,
 }
 
-/// All of them.
+/// All alerts, in declaration order.
 pub const ALARMS: [Alarm; 5] = [
     Alarm::Forged,
     Alarm::Repeated,
@@ -36,7 +36,7 @@ pub const ALARMS: [Alarm; 5] = [
 ];
 
 impl Alarm {
-    /// Its name in JSON.
+    /// Returns the name used in JSON output.
     pub const fn name(self) -> &'static str {
         match self {
             Alarm::Forged => "forged",
@@ -48,21 +48,23 @@ impl Alarm {
     }
 }
 
-/// How good an alarm is.
+/// Detection statistics for one alert.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Score {
-    /// Which one.
+    /// The alert that was measured.
     pub alarm: Alarm,
-    /// In how many runs with an attack it was raised.
+    /// Number of runs with an attack in which the alert fired.
     pub noticed: u64,
-    /// In how many runs without one it was raised, too.
+    /// Number of runs without an attack in which the alert fired.
     pub false_alarms: u64,
-    /// How long after the attack began, in half of those that it noticed.
+    /// Median time from the start of an attack to the alert, over the attacks that it detected.
     pub median_us: Option<u64>,
 }
 
-/// Plays each attack with so many seeds, and as many random clusters in which things fail, but
-/// nobody attacks; all messages are signed. Says how many runs of either kind that is.
+/// Measures each alert by running every attack with `seeds` seeds, and an equal number of fuzzed
+/// scenarios that have faults but no attacker. All runs use signed messages.
+///
+/// Returns the number of runs of each kind, and one score per alert.
 pub fn score(seeds: u64) -> (u64, [Score; 5]) {
     let attacks = THREATS.iter().flat_map(|threat| {
         let scenario = threat.scenario(Protection::Signatures);
@@ -93,7 +95,7 @@ pub fn score(seeds: u64) -> (u64, [Score; 5]) {
     (runs, scores)
 }
 
-/// When an attack began, and each alarm was raised first.
+/// Times in microseconds at which the attack started and each alert first fired.
 #[derive(Default)]
 struct Raised {
     began_at: Option<u64>,
@@ -139,7 +141,7 @@ fn alarm_in(world: &World, without_leader_us: u64) -> Option<Alarm> {
     refused.or(contradiction).or(nobody_leads)
 }
 
-/// Whether somebody does harm in this event, and does not only prepare it.
+/// Returns whether `event` is an attack itself, as opposed to preparation for one.
 pub(super) fn attacks(event: &Event) -> bool {
     let EventKind::Acted { action, .. } = &event.kind else {
         return false;

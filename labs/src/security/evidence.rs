@@ -1,5 +1,7 @@
-//! Evidence that a server lied: two messages with its signature, of which one must be false.
-//! Whoever has it can check it without the run, the cluster, or trust in anybody.
+//! Proof of equivocation: two conflicting messages signed with the same key.
+//!
+//! The evidence is self-contained. Anyone can verify it without access to the run or the cluster,
+//! and without trusting its source.
 
 use std::fmt;
 
@@ -8,57 +10,57 @@ use serde::{Deserialize, Serialize};
 
 use super::sealing::is_signed;
 
-/// Two messages that contradict each other, signed by one server.
+/// Two conflicting messages signed by one server.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Evidence {
-    /// The server.
+    /// ID of the accused server.
     pub server: u64,
-    /// Its public key, in hexadecimal digits.
+    /// The server's hex-encoded Ed25519 public key.
     pub public_key: String,
-    /// What it said.
+    /// The two signed messages.
     pub statements: [Statement; 2],
 }
 
-/// A message and the signature under it, in hexadecimal digits.
+/// A hex-encoded message and its signature.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Statement {
-    /// The message, as it was sent.
+    /// The serialized message, exactly as it was sent.
     pub message: String,
-    /// The signature.
+    /// The Ed25519 signature of the message.
     pub signature: String,
 }
 
-/// What a server said.
+/// An assertion that a server made in a signed message.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Claim {
-    /// For whom it votes.
+    /// A vote for a candidate.
     Vote {
-        /// In this term.
+        /// The term of the election.
         term: Term,
-        /// For this server.
+        /// The server that received the vote.
         candidate: ServerId,
     },
-    /// What stands at an index.
+    /// The contents of a log entry.
     Entry {
-        /// Since this term.
+        /// The entry's term.
         term: Term,
-        /// There.
+        /// The entry's index.
         index: Index,
-        /// The command, if it is one.
+        /// The entry's command, or `None` for other kinds of entry.
         command: Option<String>,
     },
 }
 
-/// What is wrong with evidence.
+/// Error returned when evidence does not prove equivocation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NoEvidence {
-    /// A key, a message or a signature is no even number of hexadecimal digits.
+    /// The key, a message or a signature is not valid hexadecimal, or the key has the wrong length.
     NotHexadecimal,
-    /// A message cannot be read.
+    /// A message could not be deserialized.
     Unreadable,
-    /// This message, the first or the second, does not bear the server's signature.
+    /// The message with this number (1 or 2) has an invalid signature.
     NotSigned(usize),
-    /// An honest server may say both.
+    /// The messages are not two conflicting statements by the accused server.
     NoContradiction,
 }
 
@@ -80,13 +82,16 @@ impl fmt::Display for NoEvidence {
 }
 
 impl Evidence {
-    /// As JSON, for everybody to check.
+    /// Serializes the evidence as pretty-printed JSON.
     pub fn to_json(&self) -> String {
-        // Text and numbers can always be written.
+        // Serializing strings and integers cannot fail.
         serde_json::to_string_pretty(self).unwrap_or_default() + "\n"
     }
 
-    /// Checks it. Returns the two things that the server said.
+    /// Verifies both signatures and returns the two conflicting claims.
+    ///
+    /// This proves that the owner of `public_key` equivocated. It does not check that the key
+    /// belongs to `server`.
     pub fn check(&self) -> Result<[Claim; 2], NoEvidence> {
         let key = bytes(&self.public_key)?;
         let key = key.try_into().map_err(|_| NoEvidence::NotHexadecimal)?;
@@ -110,7 +115,7 @@ impl Evidence {
     }
 }
 
-/// What one server says in both messages of one term, where only one can be true.
+/// Returns the conflicting claims, if any, in two messages with the same sender and term.
 fn contradiction(first: &Message<String>, second: &Message<String>) -> Option<[Claim; 2]> {
     let term = first.term;
     if let (Some(one), Some(other)) = (voted(first), voted(second)) {
@@ -122,7 +127,7 @@ fn contradiction(first: &Message<String>, second: &Message<String>) -> Option<[C
     own.into_iter().find_map(|entry| {
         let mut others = other.iter();
         let same = others.find(|other| (other.index, other.term) == (entry.index, term))?;
-        // A witness is told less, and nothing else.
+        // Witnesses receive entries without their payloads, which is not a conflict.
         let omitted = [&entry.payload, &same.payload].contains(&&Payload::Omitted);
         let says = |payload: &Payload<String>| Claim::Entry {
             term,
@@ -137,7 +142,7 @@ fn contradiction(first: &Message<String>, second: &Message<String>) -> Option<[C
     })
 }
 
-/// For whom a message gives a vote. Whoever asks for votes has voted for itself.
+/// Returns the server that `message` votes for. A vote request implies a vote for its sender.
 fn voted(message: &Message<String>) -> Option<ServerId> {
     match message.body {
         Body::RequestVoteReply { granted: true } => Some(message.to),

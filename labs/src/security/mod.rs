@@ -1,5 +1,7 @@
-//! Who can harm a cluster: attacks on the messages between servers, each tried against each
-//! way to protect them.
+//! Security lab: runs attacks on a Raft cluster against each level of message protection.
+//!
+//! Each [`Threat`] is a scenario in which a network attacker or a Byzantine server interferes with
+//! the cluster. [`run_attack`] simulates one and classifies the damage as an [`AttackOutcome`].
 
 mod alarms;
 mod evidence;
@@ -23,50 +25,52 @@ use raftworks_sim::{Digest, Host, Proof, Property, Protection, Scenario, Setting
 
 use crate::experiment::outage::{can_commit, run_to_end};
 
-/// A cluster that is without a leader for longer than this, in microseconds, is kept from
-/// having one: an election takes a third of it.
+/// Time without a leader after which an attack counts as a denial of service. A normal election
+/// takes about a third of this.
 const LONG_US: u64 = 2_000_000;
 
-/// A cluster that still works so long after an attack began withstands it, in microseconds.
+/// Time after the start of an attack at which a cluster that is still available is considered to
+/// have withstood it.
 const CALM_US: u64 = 500_000;
 
-/// Who attacks.
+/// The attacker's position, which determines its capabilities.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Attacker {
-    /// Somebody on the links.
+    /// A network attacker, who controls the links between servers.
     Stranger,
-    /// Somebody who has a server, or its keys.
+    /// An attacker who controls a server or holds its keys.
     Insider,
 }
 
-/// Declares the attacks, each with its name, which is that of its scenario, too.
+/// Defines `Threat` from a table of variants, scenario names, attackers and expected outcomes.
 macro_rules! threats {
     ($($(#[$doc:meta])* $Threat:ident: $name:literal, $who:ident, $expected:expr;)*) => {
-        /// One attack.
+        /// A built-in attack.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum Threat { $($(#[$doc])* $Threat,)* }
 
-        /// All of them, strangers first.
+        /// All built-in attacks, with the network attacks first.
         pub const THREATS: &[Threat] = &[$(Threat::$Threat,)*];
 
         impl Threat {
-            /// Its name, which stays the same for ever: small letters and hyphens.
+            /// Returns the attack's stable, kebab-case name, which is also the name of its
+            /// scenario.
             pub const fn name(self) -> &'static str {
                 match self { $(Threat::$Threat => $name,)* }
             }
 
-            /// Who does it.
+            /// Returns the kind of attacker that carries out the attack.
             pub const fn attacker(self) -> Attacker {
                 match self { $(Threat::$Threat => Attacker::$who,)* }
             }
 
-            /// What has to come of it, by the rules of Raft and of cryptography, for each
-            /// protection.
+            /// Returns the outcome that Raft and the cryptography predict at each protection level,
+            /// weakest first.
             pub const fn expected(self) -> [Outcome; 5] {
                 match self { $(Threat::$Threat => $expected,)* }
             }
 
-            /// The text of the scenario that shows it, without any protection.
+            /// Returns the source text of the attack's scenario, which has no message protection.
             pub fn text(self) -> &'static str {
                 match self { $(Threat::$Threat => {
                     raftworks_scenarios::ATTACKS.get($name).unwrap_or_default()
@@ -79,71 +83,71 @@ macro_rules! threats {
 use Outcome::{Broken, Caught, Harmless, NoLeader, Read, Stopped};
 
 threats! {
-    /// Reads what clients write.
+    /// Eavesdrops on the commands that clients write.
     Reads: "eavesdrop", Stranger, [Read, Read, Read, Stopped, Stopped];
-    /// Cuts the links.
+    /// Cuts the links between servers.
     Cuts: "cut-links", Stranger, [NoLeader; 5];
-    /// Invents a later term.
+    /// Forges a message with a higher term.
     LaterTerm: "forge-term", Stranger, [NoLeader, Stopped, Stopped, Stopped, Stopped];
-    /// Invents votes.
+    /// Forges votes.
     Votes: "forge-votes", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
-    /// Invents an entry.
+    /// Forges a log entry.
     Entries: "forge-entry", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
-    /// Says that more is committed than is.
+    /// Raises the commit index in a message.
     Commit: "alter-commit", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
-    /// Repeats a dead leader's last heartbeat.
+    /// Replays the last heartbeat of a crashed leader.
     Heartbeat: "replay-heartbeat", Stranger, [NoLeader, NoLeader, Stopped, Stopped, Stopped];
-    /// Holds heartbeats back, and lets them go when the leader is dead.
+    /// Delays heartbeats and releases them after the leader has crashed.
     Held: "delay-heartbeats", Stranger, [NoLeader, NoLeader, NoLeader, Stopped, Stopped];
-    /// Sends a vote to another candidate.
+    /// Redirects a vote to another candidate.
     Redirected: "redirect-vote", Stranger, [Broken, Stopped, Stopped, Stopped, Stopped];
-    /// Sends a server its own messages.
+    /// Reflects a server's messages back to it.
     Reflected: "reflect", Stranger, [Harmless, Stopped, Stopped, Stopped, Stopped];
-    /// Sends more than a server can read.
+    /// Floods a server with more messages than it can process.
     Flood: "flood", Stranger, [NoLeader, Stopped, Stopped, Stopped, Stopped];
-    /// Adds voters of their own.
+    /// Adds attacker-controlled voters to the cluster (a Sybil attack).
     Phantoms: "sybil", Stranger, [Broken, Broken, Broken, Broken, Stopped];
-    /// Speaks for a server that was removed, with its keys.
+    /// Impersonates a removed server, using its old keys.
     Removed: "stale-keys", Stranger, [NoLeader, Stopped, Stopped, Stopped, Stopped];
-    /// Votes twice.
+    /// Votes for two candidates in the same term.
     VotesTwice: "double-vote", Insider, [Broken, Broken, Broken, Broken, Caught];
-    /// Says that it stored what it did not.
+    /// Acknowledges entries that it has not stored.
     FalseAcknowledgement: "false-ack", Insider, [Broken; 5];
-    /// Leads, and tells everybody something else.
+    /// Equivocates as leader, by sending different entries to different followers.
     TwoStories: "equivocate", Insider, [Broken, Broken, Broken, Broken, Caught];
-    /// Votes for candidates that know less than itself.
+    /// Votes for candidates whose logs are behind its own.
     IgnoresLogs: "ignore-logs", Insider, [Broken; 5];
-    /// Begins a later term, again and again.
+    /// Repeatedly increments the term.
     InflatesTerms: "inflate-terms", Insider, [NoLeader; 5];
-    /// Sends more than the others can read.
+    /// Floods the other servers with more messages than they can process.
     Floods: "insider-flood", Insider, [NoLeader; 5];
-    /// The same, but the others take only so much from each.
+    /// Floods servers that enforce a per-peer rate limit.
     FloodsLimited: "limited-flood", Insider, [Stopped; 5];
-    /// Says nothing any more.
+    /// Stops sending messages.
     Silent: "silent", Insider, [Harmless; 5];
-    /// Has an old copy of its disk.
+    /// Rolls its disk back to an old copy.
     OldDisk: "disk-rollback", Insider, [Broken, Broken, Broken, Broken, Caught];
 }
 
-/// What came of an attack, the worst first.
+/// The effect of an attack, ordered from most to least severe.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Outcome {
-    /// A property of Raft is violated.
+    /// A Raft property was violated.
     Broken,
-    /// The same, and two signed messages say who lied.
+    /// A Raft property was violated, and two signed messages prove which server equivocated.
     Caught,
-    /// Nobody leads a majority for longer than two seconds.
+    /// No leader was followed by a majority for more than two seconds.
     NoLeader,
-    /// Somebody read what clients wrote.
+    /// The attacker read commands that clients wrote.
     Read,
-    /// Nothing, since messages were refused or could not be read.
+    /// The attack failed because its messages were rejected or the traffic was encrypted.
     Stopped,
-    /// Nothing.
+    /// The attack had no effect, although nothing blocked it.
     Harmless,
 }
 
 impl Outcome {
-    /// Its name in JSON.
+    /// Returns the name used in JSON output.
     pub const fn name(self) -> &'static str {
         match self {
             Broken => "broken",
@@ -156,27 +160,29 @@ impl Outcome {
     }
 }
 
-/// What came of one attack against one protection.
+/// The result of running one attack at one protection level.
 #[derive(Clone, Debug)]
 pub struct Trial {
-    /// The worst of it.
+    /// The most severe effect observed.
     pub outcome: Outcome,
-    /// The first property that was violated.
+    /// The first property that was violated after the attack started.
     pub violated: Option<Property>,
-    /// How many messages were refused: as forged, as repeated, as too old, as too many.
+    /// Number of messages rejected as forged, replayed, expired and rate-limited, in that order.
     pub refused: [u64; 4],
-    /// How many commands were read.
+    /// Number of commands that the attacker read.
     pub commands_read: u64,
-    /// When the outcome shows, if it does so before the end and violates nothing.
+    /// Time at which the outcome became evident. `None` if a property was violated or the run ended
+    /// first.
     pub shows_at: Option<Time>,
-    /// Who is convicted.
+    /// Proofs of equivocation found during the run.
     pub proofs: Vec<Proof>,
-    /// The hash of all events.
+    /// Hash of all events in the run.
     pub digest: Digest,
 }
 
 impl Threat {
-    /// The same attack on a cluster that defends itself otherwise than by protecting messages.
+    /// Returns the variant of this attack in which the cluster has a defense other than message
+    /// protection, if there is one.
     pub const fn defended(self) -> Option<Threat> {
         match self {
             Threat::Floods => Some(Threat::FloodsLimited),
@@ -184,20 +190,20 @@ impl Threat {
         }
     }
 
-    /// The scenario that shows it against this protection.
+    /// Returns the attack's scenario at the given protection level.
     pub fn scenario(self, protection: Protection) -> Result<Arc<Scenario>, ParseError> {
         Ok(protect(&Scenario::parse(self.text())?, protection))
     }
 }
 
-/// The same scenario with its messages protected like this.
+/// Returns a copy of `scenario` that uses the given protection level.
 pub fn protect(scenario: &Scenario, protection: Protection) -> Arc<Scenario> {
     let mut scenario = scenario.clone();
     scenario.cluster.set(Setting::Protection(protection));
     Arc::new(scenario)
 }
 
-/// Whether a majority of the members follows the leader.
+/// Returns whether a majority of the voters is running and follows the current leader.
 fn is_followed(world: &World) -> bool {
     let Some(leader) = world.leader().and_then(|id| world.host(id)) else {
         return false;
@@ -214,12 +220,13 @@ fn is_followed(world: &World) -> bool {
     2 * voters.iter().filter(follows).count() > voters.len()
 }
 
-/// Plays an attack to its end.
+/// Runs an attack scenario to its end and classifies the outcome.
 pub fn try_out(scenario: &Arc<Scenario>, seed: u64) -> Trial {
     try_out_from(scenario, seed, Time(0))
 }
 
-/// The same with an attack that begins at this time. What was before does not count.
+/// Runs a scenario whose attack begins at `start`, ignoring earlier violations and earlier time
+/// without a leader.
 pub fn try_out_from(scenario: &Arc<Scenario>, seed: u64, begins: Time) -> Trial {
     let (mut led_at, mut longest_us) = (begins.0, 0);
     let mut attacked_at = None;
@@ -265,12 +272,14 @@ pub fn try_out_from(scenario: &Arc<Scenario>, seed: u64, begins: Time) -> Trial 
     }
 }
 
-/// How often somebody got nothing out of what was on the wire.
+/// Returns the number of commands hidden by encryption plus the number of unsigned membership
+/// changes rejected.
 fn hidden(world: &World) -> u64 {
     world.commands_hidden() + world.changes_refused()
 }
 
-/// Plays an attack with all messages truly sealed and opened, and says what was on the wire.
+/// Runs a scenario while applying real cryptography to every message. Returns the final world and
+/// the verifier, which can export evidence.
 pub fn follow(scenario: &Arc<Scenario>, seed: u64) -> (World, Wire) {
     let mut world = World::new(Arc::clone(scenario), seed);
     let mut wire = Wire::new(seed);
@@ -288,7 +297,7 @@ mod tests {
     use super::*;
     use raftworks_sim::{PROTECTIONS, ServerId, Term};
 
-    /// Whatever is drawn, it ends alike.
+    /// Number of seeds per attack. The outcome must not depend on the seed.
     const SEEDS: u64 = 10;
 
     #[test]

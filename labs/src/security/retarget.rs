@@ -1,4 +1,5 @@
-//! An attack on a cluster that is already there: its servers and members, at this moment.
+//! Adapts a built-in attack to a running cluster, keeping that cluster's servers, membership and
+//! history.
 
 use raftworks_sim::replay::export::with_actions;
 use raftworks_sim::scenario::{Happening, Order, Step, When};
@@ -8,22 +9,26 @@ use raftworks_sim::{
 
 use super::Threat;
 
-/// What an attack needs of a cluster, and does not find there.
+/// A precondition of an attack that the cluster does not meet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Missing {
-    /// A leader.
+    /// The cluster needs a leader.
     Leader,
-    /// So many servers that run.
+    /// The cluster needs at least this many running voters.
     Servers(usize),
-    /// A server between two halves, with which either is a majority.
+    /// The cluster needs a bridge server that forms a majority with either half of the others.
     OddServers,
-    /// Seven servers, of which only the first three are members.
+    /// The cluster needs at least seven servers, of which only servers 1 to 3 are voters.
     Strangers,
 }
 
 impl Threat {
-    /// The run up to this moment, and then the attack, against this protection. The rest of what
-    /// the run's scenario would do is left out.
+    /// Returns a scenario that replays `run` up to `now` and then carries out this attack at the
+    /// given protection level. The remaining steps of the run's own scenario are dropped.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the cluster does not meet the attack's preconditions.
     pub fn here(self, run: &Run, now: Time, protection: Protection) -> Result<Scenario, Missing> {
         let Ok(attack) = Scenario::parse(self.text()) else {
             debug_assert!(false, "the tests read all attacks");
@@ -36,8 +41,8 @@ impl Threat {
             delay_us,
             order,
         };
-        // Whoever leads in the attack's own cluster does here, too. What is before that
-        // only sees to it.
+        // If the attack waits for a leader, use the current one and skip the earlier steps, which
+        // only arrange the election.
         let first = attack.steps.iter().position(waits_for_leader);
         let sides = self.find_sides(run.world(), first.is_some(), &attack)?;
         let protect = Action::Switch(Setting::Protection(protection));
@@ -77,7 +82,8 @@ impl Threat {
         })
     }
 
-    /// Which servers have the names that the attack gives.
+    /// Checks the attack's preconditions and assigns servers to the names `left`, `between` and
+    /// `right`, if the attack uses them.
     fn find_sides(
         self,
         world: &World,
@@ -107,7 +113,7 @@ impl Threat {
             return Ok(Vec::new());
         }
         let majority = voters.len() / 2 + 1;
-        // As `bridge` divides them.
+        // Split the servers in the same way as the `bridge` action.
         let all: Vec<ServerId> = world.hosts().iter().map(Host::id).collect();
         let sides = |between: ServerId| {
             let others: Vec<ServerId> = all.iter().copied().filter(|id| *id != between).collect();
@@ -126,7 +132,8 @@ impl Threat {
             };
             decide.then(|| vec![("left", one), ("between", between), ("right", other)])
         };
-        // A leader cannot begin an election: it stands between those who do.
+        // A leader cannot start an election, so make it the bridge between the two candidates,
+        // unless the attack itself needs the leader.
         let between = running.iter().copied();
         let mut between = between.filter(|id| (Some(*id) == leader) != is_led || leader.is_none());
         between.find_map(sides).ok_or(Missing::OddServers)
@@ -137,7 +144,7 @@ fn waits_for_leader(step: &Step) -> bool {
     matches!(&step.when, When::On(trigger) if trigger.what == Happening::Leader && !step.then)
 }
 
-/// The name of a side, if the step gives it to a server.
+/// Returns the name that `step` assigns, if it is `left`, `between` or `right`.
 fn side_of(step: &Step) -> Option<&str> {
     match &step.order {
         Order::Name { name, .. } if ["left", "between", "right"].contains(&&**name) => Some(name),
@@ -153,7 +160,7 @@ mod tests {
     use super::*;
     use raftworks_sim::PROTECTIONS;
 
-    /// A cluster in which something has happened, by its scenario and by a reader.
+    /// Returns a run whose history includes both scenario steps and a user action.
     fn run(servers: u64) -> Run {
         let text = format!(
             "servers {servers}\nuntil 9s\nclient pause 50ms\n\nat 20ms timeout {servers}\nat 5s crash all\n"
@@ -187,10 +194,10 @@ mod tests {
                     let read = Scenario::parse(&text).unwrap_or_else(|e| panic!("{e}\n{text}"));
                     let trial = try_out_from(&Arc::new(read), run.seed(), now);
                     let outcome = trial.outcome;
-                    // Clients write here, so that whoever taps a link reads something.
+                    // This cluster has a client, so an attacker who taps a link can read commands.
                     let is_mild =
                         |it| matches!(it, Outcome::Read | Outcome::Stopped | Outcome::Harmless);
-                    // And on fast links, there is little to hold back.
+                    // On fast links, there are few messages in flight to delay.
                     let is_alike =
                         is_mild(outcome) && (is_mild(expected) || threat == Threat::Held);
                     if outcome != expected && !is_alike {

@@ -1,9 +1,11 @@
-//! Messages that are truly sealed: tags by HMAC-SHA-256 (RFC 2104), keys by HKDF (RFC 5869)
-//! and X25519 (RFC 7748), encryption by ChaCha20-Poly1305 (RFC 8439), signatures by Ed25519
-//! (RFC 8032).
+//! Real cryptography for simulated messages.
 //!
-//! All secrets come from the seed of the run, so that everybody can repeat it. This is there
-//! to see what an attacker can do, and protects nothing real.
+//! Messages are authenticated with HMAC-SHA-256 (RFC 2104), encrypted with ChaCha20-Poly1305 (RFC
+//! 8439) and signed with Ed25519 (RFC 8032). Link keys come from X25519 (RFC 7748) and HKDF (RFC
+//! 5869).
+//!
+//! All secrets are derived from the run's seed so that runs are reproducible. This code
+//! demonstrates what an attacker can do, and must not be used to protect real data.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -17,25 +19,25 @@ use raftworks_sim::{Protection, Seal, ServerId};
 use sha2::Sha256;
 use x25519_dalek::{PublicKey, StaticSecret};
 
-/// What is under each signature and in each key, so that neither fits anything else.
+/// Domain separator included in every signature and derived key.
 const CONTEXT: &[u8] = b"raftworks simulated cluster";
 const TAG_BYTES: usize = 32;
 const SIGNATURE_BYTES: usize = 64;
 
 type Key = [u8; 32];
 
-/// Who signs for members: no server has this number.
+/// Identity that signs membership changes. No server has ID 0.
 const ADMINISTRATOR: ServerId = ServerId(0);
 
-/// The secrets of a cluster.
+/// All secret keys of a simulated cluster.
 pub struct Keyring {
     seed: u64,
-    /// Keys that two servers have agreed on, with how often they were renewed.
+    /// Cache of shared secrets, keyed by key generation and server pair.
     agreed: RefCell<BTreeMap<(u32, ServerId, ServerId), Key>>,
 }
 
 impl Keyring {
-    /// Those of the run with this seed.
+    /// Creates the keyring for the run with the given seed.
     pub fn new(seed: u64) -> Keyring {
         Keyring {
             seed,
@@ -43,7 +45,7 @@ impl Keyring {
         }
     }
 
-    /// What is on the wire when a message is sealed like this.
+    /// Protects `message` as described by `seal` and returns the bytes to send.
     pub fn seal(&self, seal: &Seal, message: &[u8]) -> Vec<u8> {
         let bound = bound(seal);
         let mut sealed = message.to_vec();
@@ -63,12 +65,12 @@ impl Keyring {
             aad: &bound,
         };
         let sealed = self.cipher(seal).encrypt(&nonce(seal), payload);
-        // It refuses only what is longer than 256 GB.
+        // Encryption fails only for messages longer than 256 GB.
         sealed.unwrap_or_default()
     }
 
-    /// The message in what is on the wire, if it was sealed like this by whoever had the
-    /// keys, and nobody changed a bit of it.
+    /// Verifies and, if necessary, decrypts `sealed`. Returns `None` if it was modified, or sealed
+    /// with other keys or parameters.
     pub fn open(&self, seal: &Seal, sealed: &[u8]) -> Option<Vec<u8>> {
         let bound = bound(seal);
         match seal.protection {
@@ -94,24 +96,25 @@ impl Keyring {
         Some(message)
     }
 
-    /// A server's signature under what it says.
+    /// Signs `message` with the server's Ed25519 key.
     pub fn sign(&self, server: ServerId, message: &[u8]) -> [u8; SIGNATURE_BYTES] {
         let key = self.signing_key(server);
         key.sign(&[CONTEXT, message].concat()).to_bytes()
     }
 
-    /// With this, everybody can check what a server signed.
+    /// Returns the public key that verifies the server's signatures.
     pub fn public_key(&self, server: ServerId) -> Key {
         self.signing_key(server).verifying_key().to_bytes()
     }
 
-    /// An administrator's signature under a change of members, and under the key of each server:
-    /// whoever comes in has to sign with that one.
+    /// Signs a membership change with the administrator's key.
+    ///
+    /// `change` should include every server's public key, which binds a joining server to that key.
     pub fn sign_change(&self, change: &[u8]) -> [u8; SIGNATURE_BYTES] {
         self.sign(ADMINISTRATOR, change)
     }
 
-    /// Whether the cluster's administrator signed this change.
+    /// Returns whether `signature` is the administrator's signature of `change`.
     pub fn allows(&self, change: &[u8], signature: &[u8]) -> bool {
         is_signed(&self.public_key(ADMINISTRATOR), change, signature)
     }
@@ -125,7 +128,7 @@ impl Keyring {
         derive(&seed, &[purpose, &server.0.to_be_bytes()].concat())
     }
 
-    /// The key of one direction, which follows from what its two ends have agreed on.
+    /// Derives the key for one direction of a link from the shared secret of its endpoints.
     fn link_key(&self, seal: &Seal) -> Key {
         let (from, to) = seal.ends;
         let (low, high) = (from.min(to), from.max(to));
@@ -156,7 +159,7 @@ impl Keyring {
     }
 }
 
-/// Whether a server with this key signed the message.
+/// Returns whether `signature` is a valid signature of `message` under `public_key`.
 pub(super) fn is_signed(public_key: &Key, message: &[u8], signature: &[u8]) -> bool {
     let key = VerifyingKey::from_bytes(public_key);
     let (Ok(key), Ok(signature)) = (key, Signature::from_slice(signature)) else {
@@ -166,7 +169,8 @@ pub(super) fn is_signed(public_key: &Key, message: &[u8], signature: &[u8]) -> b
     key.verify_strict(&message, &signature).is_ok()
 }
 
-/// What a seal holds together with the message: who speaks to whom, when, and the number.
+/// Returns the data that is authenticated along with the message: protection level, sender,
+/// receiver, key generation, sequence number and send time.
 fn bound(seal: &Seal) -> Vec<u8> {
     let ends = [seal.ends.0.0, seal.ends.1.0];
     let rest = [u64::from(seal.keys), seal.number, seal.time.0];
@@ -178,7 +182,7 @@ fn bound(seal: &Seal) -> Vec<u8> {
         .collect()
 }
 
-/// No two messages under one key have the same number.
+/// Builds the nonce from the sequence number, which is never reused under one key.
 fn nonce(seal: &Seal) -> chacha20poly1305::Nonce {
     let mut nonce = [0; 12];
     nonce[4..].copy_from_slice(&seal.number.to_be_bytes());
@@ -242,7 +246,7 @@ mod tests {
         }
     }
 
-    /// The first test vectors of RFC 4231 and RFC 5869 are what the crates compute.
+    /// Checks the dependencies against the first test vectors of RFC 4231 and RFC 5869.
     #[test]
     fn keys_and_tags_are_those_of_the_standards() {
         let mut mac = Hmac::<Sha256>::new_from_slice(&[0x0b; 20]).unwrap();

@@ -1,4 +1,5 @@
-//! The laboratory of attacks, as it is shown: what comes of each against each protection.
+//! View model of the security lab, which explains the outcome of each attack at each protection
+//! level.
 
 pub use crate::security::{
     Attacker, Claim, Evidence, Missing, Outcome, Score, THREATS, Threat, Trial, follow, protect,
@@ -11,17 +12,18 @@ use crate::security::words;
 use crate::t;
 use raftworks_view::i18n;
 
-/// One attack against one protection.
+/// A combination of an attack and a protection level.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Tested {
-    /// The attack.
+    /// The attack to run.
     pub threat: Threat,
-    /// The protection.
+    /// The cluster's level of message protection.
     pub protection: Protection,
 }
 
 impl Default for Tested {
-    /// What surprises most.
+    /// Returns the most surprising case: a replayed heartbeat does damage even though messages are
+    /// authenticated.
     fn default() -> Tested {
         Tested {
             threat: Threat::Heartbeat,
@@ -30,7 +32,7 @@ impl Default for Tested {
     }
 }
 
-/// The attacks that teach the most.
+/// The most instructive attacks.
 pub const FIRST: [Threat; 12] = [
     Threat::Reads,
     Threat::Cuts,
@@ -46,20 +48,21 @@ pub const FIRST: [Threat; 12] = [
     Threat::Silent,
 ];
 
-/// What is said of one attack against one protection.
+/// Localized description of one attack at one protection level.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ThreatView {
-    /// What happens.
+    /// The title of the attack.
     pub headline: String,
-    /// What that means.
+    /// A description of the attack.
     pub about: String,
-    /// Why it ends as it does.
+    /// The reason for the outcome.
     pub why: &'static str,
-    /// What helps more, and what its button says.
+    /// A stronger defense that improves the outcome, if there is one, and the label of its button.
     pub better: Option<(Tested, &'static str)>,
 }
 
-/// Says what comes of an attack. `trials` are those against each protection.
+/// Builds the view of an attack at one protection level. `results` holds the attack's result at
+/// every level, weakest first.
 pub fn view(threat: Threat, protection: Protection, trials: &[Trial]) -> Option<ThreatView> {
     let scenario = threat.scenario(protection).ok()?;
     let language = i18n::language().code();
@@ -83,8 +86,8 @@ pub fn view(threat: Threat, protection: Protection, trials: &[Trial]) -> Option<
     })
 }
 
-/// The scenario that shows it, and says what comes of it as soon as that shows. What is broken
-/// speaks for itself.
+/// Returns the attack's scenario, with a caption that announces the outcome as soon as it is
+/// evident. Property violations are already reported, so they get no caption.
 pub fn played(tested: Tested, trial: &Trial) -> Option<Scenario> {
     let Tested { threat, protection } = tested;
     let mut scenario = (*threat.scenario(protection).ok()?).clone();
@@ -95,7 +98,7 @@ pub fn played(tested: Tested, trial: &Trial) -> Option<Scenario> {
         Outcome::Stopped | Outcome::Harmless => t!("security-fails"),
     };
     let why = why(threat, protection, trial);
-    // The sentence of the attack itself is older.
+    // Add 1 µs so that this caption comes after the one that describes the attack.
     let shows_at = trial.shows_at.map(|time| time.after_us(1));
     scenario.steps.push(Step {
         line: 0,
@@ -111,7 +114,7 @@ pub fn played(tested: Tested, trial: &Trial) -> Option<Scenario> {
     Some(scenario)
 }
 
-/// What an attack needs, and does not find.
+/// Returns a localized description of an unmet precondition.
 pub fn missing(missing: Missing) -> String {
     match missing {
         Missing::Leader => t!("security-needs-leader").to_owned(),
@@ -121,7 +124,7 @@ pub fn missing(missing: Missing) -> String {
     }
 }
 
-/// What a server signed, in its own words.
+/// Returns a signed claim as a localized sentence from the signer's point of view.
 pub fn claim(claim: &Claim) -> String {
     match claim {
         Claim::Vote { term, candidate } => t!("security-i-vote", term, candidate),
@@ -134,7 +137,7 @@ pub fn claim(claim: &Claim) -> String {
     }
 }
 
-/// How good an outcome is.
+/// Ranks an outcome from the defender's point of view. Higher is better.
 fn rank(outcome: Outcome) -> u8 {
     match outcome {
         Outcome::Broken => 0,

@@ -1,7 +1,8 @@
-//! What is on the wire: every message between servers truly sealed and opened, beside a run.
+//! Cross-checks the simulator's model of message protection against real cryptography.
 //!
-//! The simulator only keeps in mind who sealed what with which keys. Here it is computed, and
-//! both must come to the same about every message that arrives.
+//! For speed, the simulator only tracks which keys protect each message. [`CryptoVerifier`]
+//! observes a run, really seals and opens every message between servers, and records each case in
+//! which the two disagree about accepting a message.
 
 use std::collections::BTreeMap;
 
@@ -13,21 +14,21 @@ use raftworks_sim::{
 use super::evidence::{Evidence, Statement};
 use super::sealing::Keyring;
 
-/// The wires of a cluster.
+/// Observer that applies real cryptography to the messages of a run.
 pub struct Wire {
     keys: Keyring,
-    /// Those of an attacker who has none of the cluster's.
+    /// Keys of an attacker who has none of the cluster's keys.
     other_keys: Keyring,
     flying: BTreeMap<MessageId, Sealed>,
-    /// What was signed and arrived.
+    /// Signed messages that were delivered.
     signed: Vec<Statement>,
     opened: u64,
     refused: u64,
-    /// The events in which the simulator says something else.
+    /// Indexes of the events in which the simulator and the real cryptography disagreed.
     disagreements: Vec<u64>,
 }
 
-/// A message on its way.
+/// A sealed message in flight.
 struct Sealed {
     bytes: Vec<u8>,
     seal: Seal,
@@ -35,7 +36,7 @@ struct Sealed {
 }
 
 impl Wire {
-    /// Those of a run with this seed.
+    /// Creates a verifier for the run with the given seed.
     pub fn new(seed: u64) -> Wire {
         Wire {
             keys: Keyring::new(seed),
@@ -48,17 +49,18 @@ impl Wire {
         }
     }
 
-    /// How many messages were opened, and how many could not be.
+    /// Returns the number of messages that were accepted and the number that failed authentication.
     pub fn counts(&self) -> [u64; 2] {
         [self.opened, self.refused]
     }
 
-    /// The events in which the simulator says something else: none.
+    /// Returns the indexes of the events in which the simulator and the real cryptography
+    /// disagreed. This should always be empty.
     pub fn disagreements(&self) -> &[u64] {
         &self.disagreements
     }
 
-    /// An event is over.
+    /// Processes an event. Call this after every step of `world`.
     pub fn observe(&mut self, world: &World, event: &Event) {
         match &event.kind {
             EventKind::Delivered { message, .. } => self.arrives(world, *message, None),
@@ -89,7 +91,7 @@ impl Wire {
             fits: false,
         };
         let seal = flight.seal.as_deref().copied().unwrap_or(invented);
-        // What was meant for somebody else is still what it was.
+        // A redirected or reflected message still names its original sender and receiver.
         let (from, to) = seal.ends;
         let message = Message {
             from,
@@ -123,13 +125,14 @@ impl Wire {
         if protection == Protection::Nothing {
             return;
         }
-        // The receiver goes by the ends that it sees.
+        // The receiver uses the keys of the link on which the message actually arrived.
         let seal = Seal {
             ends: id.servers().unwrap_or(sealed.seal.ends),
             ..sealed.seal
         };
         let plain = self.keys.open(&seal, &sealed.bytes);
-        // It has thrown old keys away, and takes nothing weaker than what it asks for.
+        // The receiver also rejects valid messages that use a retired key or a weaker protection
+        // level.
         let outdated = seal.keys < world.key_changes() || seal.protection < protection;
         if plain.is_some() == refused && !outdated {
             self.disagreements.push(world.events() - 1);
@@ -145,7 +148,8 @@ impl Wire {
         }
     }
 
-    /// Somebody asks for other members. Whoever is no administrator has another key.
+    /// Cross-checks the authorization of a membership change. A forged change is signed with the
+    /// attacker's key instead of the administrator's.
     fn is_asked_to_change(&mut self, world: &World, action: &Action, skipped: Option<&Skipped>) {
         let (change, keys) = match action {
             Action::Change { change, .. } => (change, &self.keys),
@@ -173,7 +177,8 @@ impl Wire {
         });
     }
 
-    /// The two signed messages that convict a server, for everybody to check.
+    /// Returns two signed messages that prove equivocation by the server accused in `proof`, if
+    /// such a pair was delivered.
     pub fn evidence(&self, proof: &Proof) -> Option<Evidence> {
         let public_key = hex::encode(self.keys.public_key(proof.culprit));
         let mut pairs = self.signed.iter().enumerate().flat_map(|(place, second)| {
@@ -191,8 +196,8 @@ impl Wire {
     }
 }
 
-/// A message as it is sent.
+/// Serializes a message for sending.
 fn bytes_of(message: &Message<Command>) -> Vec<u8> {
-    // It fails for what has no length, and messages have one.
+    // Postcard fails on sequences of unknown length, and messages contain none.
     postcard::to_allocvec(message).unwrap_or_default()
 }

@@ -1,5 +1,8 @@
-//! Six small applications. Each is written once, for one value in front of it: with Raft all
-//! requests come to it in one order, and without in the order in which a server hears of them.
+//! Six small applications that run on both Raft and CRDTs.
+//!
+//! Each application is written once, against a local copy of the state. With Raft, every server
+//! applies all requests in log order. With CRDTs, a server applies its own clients' requests
+//! immediately and merges those of other servers later.
 
 use raftworks_sim::{ClientId, ServerId, Time};
 
@@ -7,34 +10,34 @@ use crate::crdt::types::{
     AddWinsSet, BoundedCounter, GCounter, Keyed, LwwRegister, Merge, PnCounter,
 };
 
-/// What is on the account at the beginning.
+/// Initial balance of the bank account.
 const OPENING_BALANCE: i64 = 100;
-/// What is paid out, or in.
+/// Amount of each withdrawal or deposit.
 const AMOUNT: i64 = 80;
 
-/// How many seats there are.
+/// Total number of seats for sale.
 const SEATS: u64 = 100;
-/// The server that has all of them at the beginning.
+/// Server that initially holds all seats.
 const BOX_OFFICE: ServerId = ServerId(1);
 
-/// An application.
+/// An example application.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum App {
-    /// A shopping cart that several fill.
+    /// A shopping cart shared by several clients.
     Cart,
-    /// How many like something.
+    /// A counter of likes.
     Likes,
-    /// An account that must not be overdrawn.
+    /// A bank account that must not be overdrawn.
     Bank,
-    /// Seats of which none is sold twice: each server has some of them to sell.
+    /// Ticket sales in which no seat may be sold twice. Each server sells from its own share.
     Seats,
-    /// Names of which each belongs to one.
+    /// A registry in which each name must have a single owner.
     Name,
-    /// A configuration that several change, each the one that they saw.
+    /// A configuration that clients update by compare-and-set.
     Configuration,
 }
 
-/// All of them, with the names by which they are asked for.
+/// All applications, with their names in scenarios and on the command line.
 pub const APPS: [(&str, App); 6] = [
     ("cart", App::Cart),
     ("likes", App::Likes),
@@ -44,7 +47,7 @@ pub const APPS: [(&str, App); 6] = [
     ("configuration", App::Configuration),
 ];
 
-/// What all applications keep.
+/// The replicated state, with one CRDT per application.
 #[derive(Clone, PartialEq, Debug, serde::Serialize)]
 pub struct Data {
     cart: AddWinsSet<String>,
@@ -70,7 +73,7 @@ impl Default for Data {
     }
 }
 
-/// Which client wrote a configuration, and in which of its requests.
+/// Version of the configuration: the client that wrote it and that request's sequence number.
 pub type Version = (ClientId, u64);
 
 impl Merge for Data {
@@ -113,49 +116,49 @@ impl Merge for Data {
     }
 }
 
-/// What a client asks for.
+/// A client's request to an application.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Wish {
-    /// Who asks.
+    /// The client that sent the request.
     pub client: ClientId,
-    /// Which of its requests it is, from 1.
+    /// The client's sequence number for the request, starting at 1.
     pub number: u64,
-    /// The key that it is about.
+    /// The key that the request operates on.
     pub key: String,
-    /// The configuration that its server had when it asked.
+    /// The configuration version on the client's server when the request was made.
     pub seen: Option<Version>,
 }
 
-/// What a value comes to.
+/// A summary of an application's state, for display.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Shown {
-    /// So many likes, things in the cart, or seats that are free.
+    /// The number of likes, items in the cart or unsold seats.
     Number(u64),
-    /// So much money.
+    /// The account balance.
     Money(i64),
-    /// Whose the name or the configuration is.
+    /// The owners of the latest name, or the last writer of the configuration.
     Of(Vec<ClientId>),
 }
 
-/// What a client is told.
+/// An application's response to a request.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Answer {
-    /// Whether it was done; if not, the application does not allow it.
+    /// Whether the application accepted the request.
     pub done: bool,
-    /// What it came to.
+    /// The application's value after the request.
     pub shows: Shown,
 }
 
 impl App {
-    /// The name by which it is asked for.
+    /// Returns the application's name in scenarios and on the command line.
     pub fn name(self) -> &'static str {
         let mut all = APPS.iter();
         all.find(|(_, app)| *app == self)
             .map_or("", |(name, _)| name)
     }
 
-    /// Does what a client wishes, if the application allows it as things stand here. Returns
-    /// what others have to hear of, too.
+    /// Executes `request` against the local state of `server`. Returns the response and, if the
+    /// request was accepted, the delta to replicate.
     pub fn ask(
         self,
         data: &mut Data,
@@ -212,8 +215,8 @@ impl App {
         Some(delta)
     }
 
-    /// What a server does for another one before it tells it what is new: whoever has more seats
-    /// to sell passes some on.
+    /// Transfers spare seats to a peer before gossiping with it, and returns the delta. Does
+    /// nothing for the other applications.
     pub(super) fn help(self, data: &mut Data, from: ServerId, to: ServerId) -> Option<Data> {
         if self != App::Seats {
             return None;
@@ -225,14 +228,14 @@ impl App {
         })
     }
 
-    /// Whether the application's own rule holds at the end. `all` is what one server would
-    /// have that knew of everything at once.
+    /// Returns whether the application's invariant holds in `actual`, the final state. `serial` is
+    /// the state after executing the accepted requests on a single server.
     pub(super) fn keeps(self, end: &Data, all: &Data) -> bool {
         match self {
             App::Cart => all.cart.keys().all(|it| end.has_in_cart(it)),
             App::Likes => end.likes.value() == all.likes.value(),
             App::Bank => end.balance() >= 0,
-            // One that was sold twice would be one too many.
+            // A seat that was sold twice would make the two counts differ.
             App::Seats => end.seats.value() == all.seats.value(),
             App::Name => end
                 .names
@@ -242,7 +245,7 @@ impl App {
         }
     }
 
-    /// What a server shows.
+    /// Returns the value to display for `data`.
     pub fn shows(self, data: &Data) -> Shown {
         match self {
             App::Cart => Shown::Number(data.cart.keys().count() as u64),
@@ -260,7 +263,8 @@ impl App {
 }
 
 impl Wish {
-    /// Each third time a client puts back what it took, or takes back what it gave.
+    /// Returns whether this request reverses the usual operation, by removing an item or making a
+    /// deposit. Every third request does.
     pub(super) fn takes_back(&self) -> bool {
         self.number.is_multiple_of(3)
     }
@@ -275,12 +279,12 @@ impl Data {
         self.cart.keys().any(|other| other == thing)
     }
 
-    /// The configuration.
+    /// Returns the current version of the configuration, if one has been written.
     pub fn version(&self) -> Option<Version> {
         self.configuration.value().copied()
     }
 
-    /// All that it says, whichever way it came about.
+    /// Returns the observable state, without CRDT metadata.
     pub fn values(&self) -> Values {
         let names = self.names.keys();
         let owners = |name: &u64| (*name, self.names.get(name).copied().collect());
@@ -295,7 +299,7 @@ impl Data {
     }
 }
 
-/// What data say, without how they came about.
+/// The observable state of all applications, without CRDT metadata.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Values {
     cart: Vec<String>,

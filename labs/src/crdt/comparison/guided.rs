@@ -1,4 +1,4 @@
-//! The scenario that shows what each application needs, and the same on any other cluster.
+//! Built-in demonstration scenario for each application, and its adaptation to other clusters.
 
 use std::sync::Arc;
 
@@ -10,13 +10,13 @@ use raftworks_sim::{
 
 use super::{APPS, App};
 
-/// The scenarios leave time for elections that begin after so long.
+/// Maximum election timeout that the built-in scenarios allow for.
 const TIMEOUT_US: u64 = 300_000;
-/// How many times as long they may take on a cluster with longer timeouts.
+/// Maximum factor by which a scenario is slowed down for a cluster with longer election timeouts.
 const MOST_STRETCH: u64 = 100;
 
 impl App {
-    /// The text of the scenario that shows what the application needs.
+    /// Returns the source text of the application's built-in scenario.
     pub fn text(self) -> &'static str {
         let name = match self {
             App::Cart => "cart",
@@ -29,19 +29,22 @@ impl App {
         raftworks_scenarios::WORLDS.get(name).unwrap_or_default()
     }
 
-    /// That scenario.
+    /// Parses the application's built-in scenario.
     pub fn scenario(self) -> Result<Arc<Scenario>, ParseError> {
         Scenario::parse(self.text()).map(Arc::new)
     }
 
-    /// The application that a scenario names.
+    /// Returns the application that `scenario` selects, if any.
     pub fn of(scenario: &Scenario) -> Option<App> {
         let name = scenario.cluster.application?;
         APPS.iter().find(|it| it.0 == name).map(|it| it.1)
     }
 
-    /// Its scenario on the voters of this cluster, with their links, disks, timeouts and options
-    /// as they are now. Fewer than three have no minority to cut off.
+    /// Adapts the built-in scenario to the voters of `world`, with their current links, disks,
+    /// timeouts and options.
+    ///
+    /// Returns `None` if there are fewer than three voters, because there is then no minority to
+    /// partition off.
     pub fn on(self, world: &World) -> Option<Scenario> {
         let voters = world.resolve(&Selector::Voters);
         let servers = Some(voters.len() as u64).filter(|count| *count >= 3)?;
@@ -57,7 +60,8 @@ impl App {
             let Span { min_us, max_us, .. } = client.pause;
             client.pause = Span::between(min_us * stretch, max_us * stretch);
             client.timeout_us *= stretch;
-            // Each stays on its side of the cut, which was `1 2 | 3 4 5`.
+            // Keep each client on its side of the partition, which is `1 2 | 3 4 5` in the built-in
+            // scenarios.
             client.near = client.near.map(|ServerId(id)| match id {
                 ..=2 => ServerId(id.min(minority)),
                 _ => ServerId((minority + id - 2).min(servers)),
@@ -77,7 +81,8 @@ impl App {
         scenario.cluster = ClusterSettings {
             servers,
             options: Options {
-                // The servers have other numbers here, and the question is about Raft as it is.
+                // Drop per-server settings because the servers are renumbered, and enable all rules
+                // because the comparison is with correct Raft.
                 priorities: Vec::new(),
                 own: Vec::new(),
                 rules: Rules::default(),
@@ -89,7 +94,7 @@ impl App {
             disk: own.disk,
             ..scenario.cluster
         };
-        // What is played must be what a link to it says.
+        // Round-trip through text, so that a shared link reproduces exactly this scenario.
         Scenario::parse(&scenario.to_string()).ok()
     }
 }
@@ -98,7 +103,8 @@ fn server(id: u64) -> Selector {
     Selector::Server(ServerId(id))
 }
 
-/// The links between these servers that are not as usual, with the servers counted from 1.
+/// Returns the links between `servers` that differ from the default, with the servers renumbered
+/// from 1.
 fn links(world: &World, servers: &[ServerId]) -> Vec<InitialLink> {
     let numbered = || servers.iter().copied().zip(1..);
     let pairs = numbered().flat_map(|from| numbered().map(move |to| (from, to)));

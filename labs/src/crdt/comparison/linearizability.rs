@@ -1,8 +1,9 @@
-//! Whether some order of the requests, in which none is before one that was answered before it
-//! began, explains all answers (linearizability; Herlihy and Wing 1990).
+//! Linearizability checker for the example applications (Herlihy and Wing 1990).
 //!
-//! Goes through the history as it happened, with all states in which the application could be
-//! by now (Lowe 2017).
+//! A history is linearizable if some serial order of its requests explains every response, and
+//! places each request after all those that completed before it began. The checker scans the
+//! history chronologically and tracks every state that the application could be in (just-in-time
+//! linearization, Lowe 2017).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,23 +11,24 @@ use raftworks_sim::{ServerId, Time};
 
 use super::app::{Answer, App, Data, Values, Wish};
 
-/// The most states that are followed; with more of them nobody knows.
+/// Maximum number of states to explore per response before giving up.
 const MAX_STATES: usize = 5_000;
 
-/// A request, when it was made, and what was answered when.
+/// One request in the history being checked.
 pub(super) struct Call<'a> {
-    /// What was asked for.
+    /// The request that the client sent.
     pub(super) wish: &'a Wish,
-    /// When.
+    /// Time of the invocation.
     pub(super) at: Time,
-    /// The answer.
+    /// Time and contents of the response, or `None` if there was none.
     pub(super) told: Option<(Time, &'a Answer)>,
 }
 
-/// The requests that took effect and have no answer yet, and what the data say.
+/// Possible application states, keyed by the pending calls that have already been linearized and by
+/// the observable state.
 type States = BTreeMap<(BTreeSet<usize>, Values), Data>;
 
-/// Whether there is such an order; `None` where it would take too long to find out.
+/// Returns whether `calls` is linearizable, or `None` if the search exceeds `MAX_STATES`.
 pub(super) fn is_linearizable(app: App, calls: &[Call<'_>]) -> Option<bool> {
     let begins = calls
         .iter()
@@ -34,7 +36,7 @@ pub(super) fn is_linearizable(app: App, calls: &[Call<'_>]) -> Option<bool> {
         .map(|(place, call)| (call.at, false, place));
     let ends = calls.iter().enumerate();
     let ends = ends.filter_map(|(place, call)| Some((call.told?.0, true, place)));
-    // What happened at the same time can have happened in any order: beginnings come first.
+    // Invocations sort before responses at the same time, so that such calls count as concurrent.
     let mut moments: Vec<(Time, bool, usize)> = begins.chain(ends).collect();
     moments.sort_unstable();
     let data = Data::default();
@@ -54,7 +56,8 @@ pub(super) fn is_linearizable(app: App, calls: &[Call<'_>]) -> Option<bool> {
     Some(true)
 }
 
-/// The states that are possible once this request was answered: it took effect by then.
+/// Returns the possible states once call `completed` has returned and must therefore have taken
+/// effect, or `None` if there are too many.
 fn after_answer(
     app: App,
     calls: &[Call<'_>],

@@ -18,45 +18,46 @@ pub use simulation::{play, play_each_way};
 
 use raftworks_sim::{ServerId, Time};
 
-/// One world: what was asked for, what was answered, and what the servers showed.
+/// The requests, responses and server values recorded for one of the two systems.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Course {
-    /// The requests, as they were made. They are the same in both worlds.
+    /// The requests, in the order in which they were sent. Both systems receive the same requests.
     pub requests: Vec<Request>,
-    /// What a server shows from a time on.
+    /// Each change of a server's displayed value, in chronological order.
     pub shown: Vec<(Time, ServerId, Shown)>,
-    /// When all servers that run knew what any of them knew when the cut was mended.
+    /// Time at which every running server had all the updates that existed anywhere when the
+    /// partition healed.
     pub agreed_at: Option<Time>,
 }
 
-/// A request and what came of it.
+/// A client request and its result.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Request {
-    /// What the client wants.
+    /// The request that the client sent.
     pub wish: Wish,
-    /// The server that the client is beside.
+    /// The server that the client is colocated with.
     pub near: ServerId,
-    /// When the client asked.
+    /// Time at which the client sent the request.
     pub at: Time,
-    /// What it came to.
+    /// The execution of the request, or `None` if it was never executed.
     pub effect: Option<Effect>,
-    /// When the client was told.
+    /// Time at which the client received the response, if it did.
     pub told_at: Option<Time>,
 }
 
-/// What a request came to.
+/// The execution of a request by the application.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Effect {
-    /// Counts what takes effect in its world, in the order in which it does.
+    /// Sort key that gives the order in which this system executed its requests.
     pub order: u64,
-    /// When.
+    /// Time of execution.
     pub at: Time,
-    /// The answer.
+    /// The application's response.
     pub answer: Answer,
 }
 
 impl Request {
-    /// What the client was told, if it was told by this time.
+    /// Returns the response, if the client had received it by `time`.
     pub fn told_by(&self, time: Time) -> Option<&Answer> {
         let effect = self.effect.as_ref()?;
         let is_told = self.told_at.is_some_and(|at| at <= time);
@@ -65,7 +66,7 @@ impl Request {
 }
 
 impl Course {
-    /// What a server shows at a time.
+    /// Returns the value that `server` displayed at `time`.
     pub fn shown_at(&self, server: ServerId, time: Time) -> Option<&Shown> {
         let mut before = self.shown.iter().rev();
         let latest = before.find(|(at, id, _)| *id == server && *at <= time);

@@ -1,5 +1,5 @@
-//! What came of it: who got an answer while the network was cut, what has to be put right
-//! afterwards, and whether the application kept its own rule.
+//! Results of comparing Raft with CRDTs: availability during a partition, conflicts, convergence
+//! and the application's invariant.
 
 use std::collections::BTreeMap;
 
@@ -10,92 +10,94 @@ use super::app::{App, Data, Shown};
 use super::linearizability::{Call, is_linearizable};
 use super::{Course, Request};
 
-/// Nobody has an answer so soon, in any world: only after that they wait.
+/// Allowance for a normal round trip. An unanswered request counts as pending only after this long.
 const ROUND_TRIP_US: u64 = 100_000;
-/// How long the search for an order of Raft's answers may take, in steps.
+/// Step budget for checking the linearizability of the Raft history.
 const SEARCH_STEPS: u64 = 200_000;
 
-/// While some servers did not reach the others.
+/// A period during which the network was partitioned.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Cut {
-    /// Since when.
+    /// Time at which the partition began.
     pub from: Time,
-    /// Until when, if it was mended.
+    /// Time at which the partition healed, if it did.
     pub until: Option<Time>,
-    /// Who reached whom then.
+    /// The groups of servers that could still reach each other.
     pub sides: Vec<Vec<ServerId>>,
 }
 
-/// What came of the requests of one side while the network was cut.
+/// Results of the requests sent on one side of a partition while it lasted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Counts {
-    /// They were done.
+    /// Number of requests that succeeded.
     pub accepted: usize,
-    /// The application did not allow it.
+    /// Number of requests that the application rejected.
     pub refused: usize,
-    /// They had no answer before the cut was mended.
+    /// Number of requests that received no response during the partition.
     pub waiting: usize,
-    /// So many of those were refused later.
+    /// Number of the pending requests that were rejected after the partition healed.
     pub refused_late: usize,
 }
 
-/// What is true of one world.
+/// Consistency and latency results for one of the two systems.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Verdicts {
-    /// Whether the clients could take it for a single server; `None`: nobody knows.
+    /// Whether the history is linearizable, or `None` if the check was inconclusive.
     pub is_linearizable: Option<bool>,
-    /// Whether all servers had the same in the end.
+    /// Whether all servers ended in the same state.
     pub converged: bool,
-    /// How long it took until all knew what any of them knew when the cut was mended.
+    /// Time from the partition healing until every server had all the updates that existed at that
+    /// point.
     pub agreed_after_us: Option<u64>,
-    /// The requests that were done, and would not have been, had the server known of all that
-    /// was done before: what has to be put right now.
+    /// Indexes of the accepted requests that a server with knowledge of all earlier requests would
+    /// have rejected. These need compensation.
     pub conflicts: Vec<usize>,
-    /// Whether the application's own rule held.
+    /// Whether the application's invariant held.
     pub rule_held: bool,
-    /// What it came to in the end.
+    /// The application's final value.
     pub shows: Shown,
-    /// The requests that took something out of the cart in vain: it was put in elsewhere
-    /// meanwhile, and that wins.
+    /// Indexes of the requests whose removal of a cart item was overridden by a concurrent add.
     pub undone: Vec<usize>,
-    /// How long the slowest answer took, of those that came.
+    /// Maximum latency of the requests that received a response.
     pub slowest_us: Option<u64>,
-    /// The servers that count for `converged`.
+    /// The servers that were compared to determine `converged`.
     pub servers: Vec<ServerId>,
-    /// Two runs with the same digest were the same. With Raft, it is that of the run at the
-    /// scenario's end.
+    /// Hash that identifies the run. For Raft, this is the simulator's digest at the end of the
+    /// scenario.
     pub digest: Digest,
 }
 
-/// What came of it in both worlds: with Raft first.
+/// The result of running one application on both systems. Each pair holds Raft first and CRDTs
+/// second.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Outcome {
-    /// The application.
+    /// The application that was run.
     pub app: App,
-    /// The first cut of the network.
+    /// The first network partition, if there was one.
     pub cut: Option<Cut>,
-    /// What happened.
+    /// The recorded history of each system.
     pub courses: [Course; 2],
-    /// What is true of it.
+    /// The consistency and latency results of each system.
     pub verdicts: [Verdicts; 2],
-    /// What the replicas sent.
+    /// The cost of synchronizing the CRDT replicas.
     pub traffic: Traffic,
-    /// When the scenario ends.
+    /// End time of the scenario.
     pub until: Time,
 }
 
-/// What it took to keep the replicas equal.
+/// Network and buffering costs of synchronizing the CRDT replicas.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Traffic {
-    /// How many messages were sent, lost ones included.
+    /// Number of messages sent, including lost ones.
     pub messages: u64,
-    /// What was in them, as postcard encodes it.
+    /// Total size of the messages in the postcard encoding.
     pub bytes: u64,
-    /// The most operations that waited at one server for those before them.
+    /// Peak number of operations that one server buffered while waiting for their causal
+    /// dependencies.
     pub most_waiting: usize,
 }
 
-/// A world at its end.
+/// The history and state of one system at the end of a run.
 pub(super) struct Ended {
     pub(super) course: Course,
     pub(super) data: Data,
@@ -148,13 +150,13 @@ impl Outcome {
         }
     }
 
-    /// What came of the requests that were made while the network was cut, for each side: with
-    /// Raft, and without.
+    /// Returns each side of the partition with its request counts for Raft and for CRDTs.
     pub fn counts(&self) -> Vec<(&[ServerId], [Counts; 2])> {
         self.counts_by(Time(u64::MAX))
     }
 
-    /// The same as it stood at a time.
+    /// Returns the request counts for each side as of `now`. The result is empty before the
+    /// partition begins.
     pub fn counts_by(&self, now: Time) -> Vec<(&[ServerId], [Counts; 2])> {
         let Some(cut) = self.cut.as_ref().filter(|cut| cut.from <= now) else {
             return Vec::new();
@@ -188,7 +190,7 @@ fn count(course: &Course, cut: &Cut, now: Time, side: &[ServerId]) -> Counts {
     counts
 }
 
-/// The requests as the search for an order takes them.
+/// Converts request records into input for the linearizability checker.
 pub(super) fn calls(requests: &[Request]) -> Vec<Call<'_>> {
     requests
         .iter()
@@ -202,8 +204,8 @@ pub(super) fn calls(requests: &[Request]) -> Vec<Call<'_>> {
         .collect()
 }
 
-/// Does again what was done, in the order in which it was, by one server that knows of all.
-/// Returns what that server would not have done, and where it ends.
+/// Replays the accepted requests on a single server, in execution order. Returns the indexes of
+/// those that it rejects, and its final state.
 fn replay(app: App, requests: &[Request]) -> (Vec<usize>, Data) {
     let done = requests.iter().enumerate().filter_map(|(place, request)| {
         let effect = request.effect.as_ref()?;
@@ -224,7 +226,8 @@ fn replay(app: App, requests: &[Request]) -> (Vec<usize>, Data) {
     (conflicts, data)
 }
 
-/// The last removal of each thing that is in the cart at the `end`, and not with `all` in order.
+/// Returns the index of the last removal of each item that is in the final cart but not in that of
+/// the serial replay.
 fn undone(requests: &[Request], end: &Data, all: &Data) -> Vec<usize> {
     let mut last = BTreeMap::new();
     for (place, Request { wish, .. }) in requests.iter().enumerate() {
@@ -235,7 +238,8 @@ fn undone(requests: &[Request], end: &Data, all: &Data) -> Vec<usize> {
     last.into_values().collect()
 }
 
-/// The servers in groups that reach each other, directly or by others.
+/// Returns the connected components of the network. Two servers are adjacent if neither direction
+/// of their link is cut.
 pub(super) fn sides(world: &World) -> Vec<Vec<ServerId>> {
     let mut left: Vec<ServerId> = world.hosts().iter().map(raftworks_sim::Host::id).collect();
     let mut sides = Vec::new();

@@ -1,5 +1,5 @@
-//! The world without Raft: each server answers its clients by itself, and every so often tells
-//! some of the others what is new.
+//! The CRDT side of the comparison: each server responds to its clients without coordination and
+//! periodically gossips its updates to a few peers.
 
 use std::collections::BTreeMap;
 
@@ -11,41 +11,41 @@ use super::{Course, Effect, Request, Traffic};
 use crate::crdt::types::Merge;
 use crate::crdt::types::sync::Protocol;
 
-/// How often a server tells others what is new.
+/// Interval between a server's gossip rounds.
 const GOSSIP_US: u64 = 50_000;
-/// How many others it tells.
+/// Number of peers contacted in each gossip round.
 const FAN_OUT: usize = 2;
-/// After how long a client asks again whose server is down.
+/// Delay before retrying a lost request, or an event at a server that is down or paused.
 const PATIENCE_US: u64 = 100_000;
-/// How long the replicas have to agree after the end.
+/// Maximum time for the replicas to converge after the run has ended.
 const SETTLES_US: u64 = 60_000_000;
 
-/// What is about to happen.
+/// An event scheduled at one replica.
 enum Coming<M> {
-    /// A request is on the disk of its server.
+    /// The request with this index has been written to disk and can be executed.
     Request(usize),
-    /// A server tells others what is new.
+    /// The server starts a gossip round.
     Gossip,
-    /// What a server was told arrives.
+    /// A synchronization message arrives.
     Hear { from: ServerId, message: M },
 }
 
-/// In order of time; the second number tells apart what happens at the same time.
+/// Scheduled events, ordered by time and then by a sequence number that breaks ties.
 type Agenda<M> = BTreeMap<(Time, u64), (ServerId, Coming<M>)>;
 
 pub(super) struct Replicas<P: Protocol<Data>> {
     app: App,
     servers: Vec<Replica<P>>,
-    /// How often each server had been started when it was last looked at.
+    /// Last observed incarnation of each server, used to detect restarts.
     incarnations: Vec<u32>,
     coming: Agenda<P::Message>,
-    /// Counts all that is planned, and all that takes effect.
+    /// Sequence number that orders both scheduled events and executed requests.
     count: u64,
-    /// All that was known anywhere when the cut was mended.
+    /// Join of all replicas' states at the time the partition healed.
     goal: Option<Data>,
     pub(super) course: Course,
     pub(super) traffic: Traffic,
-    /// What happened, for the digest.
+    /// Record of the sends and executions, to be hashed into the digest.
     pub(super) digest: Vec<u64>,
 }
 
@@ -69,7 +69,7 @@ impl<P: Protocol<Data, Message: Serialize>> Replicas<P> {
             digest: Vec::new(),
         };
         for id in 1..=servers as u64 {
-            // Not all at once.
+            // Stagger the servers' gossip rounds.
             let first = Time(GOSSIP_US * id / servers as u64);
             all.plan(first, ServerId(id), Coming::Gossip);
         }
@@ -86,7 +86,7 @@ impl<P: Protocol<Data, Message: Serialize>> Replicas<P> {
         self.coming.insert((at, self.count), (server, what));
     }
 
-    /// A client asks the server that it is beside.
+    /// Sends a request to the server that its client is colocated with.
     pub(super) fn ask(&mut self, world: &World, request: Request) {
         let (client, near) = (Address::Client(request.wish.client), request.near);
         let arrives = world.arrival(client, Address::Server(near), request.at, 0);
@@ -97,7 +97,8 @@ impl<P: Protocol<Data, Message: Serialize>> Replicas<P> {
         self.plan(at, near, Coming::Request(place));
     }
 
-    /// Lets happen what does before this time. The cluster is as it was left.
+    /// Processes the events scheduled before `until`, using the current server and link state of
+    /// `world`.
     pub(super) fn run_until(&mut self, world: &World, until: Time) {
         while let Some(next) = self.coming.first_entry()
             && next.key().0 < until
@@ -107,7 +108,8 @@ impl<P: Protocol<Data, Message: Serialize>> Replicas<P> {
         }
     }
 
-    /// Lets the replicas tell each other the rest. Says whether they are equal then.
+    /// Keeps gossiping until the replicas converge or `MAX_SETTLE_US` has passed. Returns whether
+    /// they converged.
     pub(super) fn settle(&mut self, world: &World) -> bool {
         let (end, mut now) = (world.now().after_us(SETTLES_US), world.now());
         loop {
@@ -122,19 +124,19 @@ impl<P: Protocol<Data, Message: Serialize>> Replicas<P> {
         }
     }
 
-    /// Whether all servers that run have the same.
+    /// Returns whether all running servers have the same state.
     fn are_equal(&self, world: &World) -> bool {
         let mut running = running(world).filter_map(|id| self.data(id));
         let first = running.next();
         running.all(|data| Some(data) == first)
     }
 
-    /// From now on it counts when all have what any of them has.
+    /// Records the join of all current states as the target for measuring catch-up time.
     pub(super) fn set_goal(&mut self) {
         self.goal = Some(self.all_known());
     }
 
-    /// What all of them know together.
+    /// Returns the join of all replicas' states.
     pub(super) fn all_known(&self) -> Data {
         let mut all = Data::default();
         let replicas = self.servers.iter();
@@ -185,7 +187,8 @@ impl<P: Protocol<Data, Message: Serialize>> Replicas<P> {
         }
     }
 
-    /// The server is down, or stalled: clients ask again, and messages are lost or wait.
+    /// Reschedules an event at a server that is down or paused. Synchronization messages to a
+    /// server that is down are dropped instead.
     fn put_off(&mut self, now: Time, server: ServerId, what: Coming<P::Message>, is_up: bool) {
         let waits = is_up || matches!(what, Coming::Request(_) | Coming::Gossip);
         if waits {
@@ -234,7 +237,7 @@ impl<P: Protocol<Data, Message: Serialize>> Replicas<P> {
         self.plan(now.after_us(GOSSIP_US), server, Coming::Gossip);
     }
 
-    /// Notes what a server shows, and whether all agree by now.
+    /// Records the server's displayed value, and the time at which all replicas have caught up.
     fn look(&mut self, world: &World, now: Time, server: ServerId) {
         let Some(shown) = self.data(server).map(|data| self.app.shows(data)) else {
             return;
@@ -256,7 +259,7 @@ impl<P: Protocol<Data, Message: Serialize>> Replicas<P> {
     }
 }
 
-/// The servers that run.
+/// Returns the servers that are up, including paused ones.
 pub(super) fn running(world: &World) -> impl Iterator<Item = ServerId> {
     let hosts = world.hosts().iter().filter(|host| host.is_up());
     hosts.map(raftworks_sim::Host::id)

@@ -1,5 +1,7 @@
-//! Both worlds on one clock: each event of the cluster, and what the replicas beside it do
-//! until the next one.
+//! Runs Raft and the CRDT replicas in lockstep on one simulated clock.
+//!
+//! The Raft simulation drives the comparison. Before each of its events, the replicas are advanced
+//! to that event's time, so both systems see the same requests, faults and link conditions.
 
 use std::collections::BTreeMap;
 
@@ -15,16 +17,19 @@ use super::replicas::{Replicas, running};
 use super::{Course, Effect, Request};
 use crate::crdt::types::sync::{Deltas, Merkle, Operations, Protocol, States};
 
-/// How long clients may still wait for an answer after the scenario's end, at least.
+/// Minimum time after the end of the scenario for which pending requests can still complete.
 const PATIENCE_US: u64 = 5_000_000;
 
-/// Gives the requests of a run's clients to both worlds, until its scenario ends and they have
-/// their answers. What the reader did in the run happens in both.
+/// Runs the clients' requests in `run` on both Raft and delta-synchronized CRDTs, until the
+/// scenario has ended and the pending requests have completed or timed out.
+///
+/// User actions recorded in `run` apply to both systems.
 pub fn play(app: App, run: Run) -> Outcome {
     play_by::<Deltas<Data>>(app, run)
 }
 
-/// The same with each way in which replicas can hear of each other, and its name.
+/// Runs [`compare`] once for each synchronization protocol, and returns the results with the
+/// protocols' names.
 pub fn play_each_way(app: App, run: &Run) -> [(&'static str, Outcome); 4] {
     [
         ("full state", play_by::<States<Data>>(app, run.fork())),
@@ -76,7 +81,7 @@ fn play_by<P: Protocol<Data, Message: Serialize>>(app: App, run: Run) -> Outcome
     )
 }
 
-/// The servers that run and get the commands of the log: members that are no witnesses.
+/// Returns the running servers that apply commands: voters and learners, but not witnesses.
 fn applying(world: &World) -> impl Iterator<Item = ServerId> {
     let members = [Selector::Voters, Selector::Learners]
         .map(|it| world.resolve(&it))
@@ -89,9 +94,9 @@ struct Race<P: Protocol<Data>> {
     run: Run,
     raft: Machines,
     replicas: Replicas<P>,
-    /// The first cut.
+    /// The first partition of the run.
     cut: Option<Cut>,
-    /// Whether the scenario has ended: nobody asks for anything new.
+    /// Whether the scenario has ended, after which new requests are ignored.
     is_over: bool,
 }
 
@@ -114,7 +119,7 @@ impl<P: Protocol<Data, Message: Serialize>> Race<P> {
         race
     }
 
-    /// One event of the cluster, and what it means for either world.
+    /// Runs one simulator event and applies its effects to both systems.
     fn step(&mut self) {
         let Some(event) = self.run.step_forward() else {
             return;
@@ -142,7 +147,7 @@ impl<P: Protocol<Data, Message: Serialize>> Race<P> {
         }
     }
 
-    /// A client asks for the first time: the same in both worlds, at the same server.
+    /// Submits a new client request to both systems, at the same server. Reads are ignored.
     fn begin(&mut self, client: ClientId, number: u64, to: ServerId) {
         let asking = self.run.world().clients().get(client.0 as usize);
         let Some(asking) = asking.filter(|_| !self.is_over) else {
@@ -179,7 +184,7 @@ impl<P: Protocol<Data, Message: Serialize>> Race<P> {
         self.replicas.ask(self.run.world(), without);
     }
 
-    /// Who does not reach whom any more, or again.
+    /// Records the start or the healing of the first partition.
     fn look_at_links(&mut self, now: Time) {
         let sides = sides(self.run.world());
         match &mut self.cut {
@@ -212,14 +217,14 @@ impl<P: Protocol<Data, Message: Serialize>> Race<P> {
     }
 }
 
-/// The application with Raft: at each server it does what the log says, in its order.
+/// The application on Raft: one state machine per server, which applies requests in log order.
 struct Machines {
     app: App,
     servers: Vec<Machine>,
-    /// The requests that entries carry for the first time.
+    /// Index of the request in each log entry, omitting entries that are retries.
     order: BTreeMap<Index, usize>,
     places: BTreeMap<(ClientId, u64), usize>,
-    /// Up to where the log was known somewhere when the cut was mended.
+    /// Highest index that any server had applied when the partition healed.
     goal: Option<Index>,
     course: Course,
 }
@@ -250,7 +255,8 @@ impl Machines {
         self.machine(server).map(|machine| &machine.data)
     }
 
-    /// A server's state machine is at this entry. After a restart it begins anew.
+    /// Applies the entries up to `last` to the server's state machine. If `last` is not ahead of
+    /// it, the server has restarted and the state is rebuilt from scratch.
     fn advance(&mut self, world: &World, server: ServerId, last: Index) {
         let place = (server.0 as usize).checked_sub(1);
         let Some(machine) = place.and_then(|place| self.servers.get_mut(place)) else {
@@ -267,7 +273,7 @@ impl Machines {
                 continue;
             };
             let request = &mut self.course.requests[*request];
-            // The order is that of the log: who applies it, and when, makes no difference.
+            // Use a fixed server ID and time, so that the result depends only on the log order.
             let (answer, _) = self
                 .app
                 .ask(&mut machine.data, ServerId(1), Time(0), &request.wish);
@@ -284,7 +290,8 @@ impl Machines {
         self.servers[server.0 as usize - 1] = machine;
     }
 
-    /// Notes what an entry carries, unless that was in the log before.
+    /// Records which request the entry at `index` contains, unless that request has already been
+    /// executed.
     fn read(&mut self, world: &World, server: ServerId, index: Index) {
         let log = world.host(server).map(|host| host.node().log());
         let command = log.and_then(|log| log.get(index)?.command());
@@ -294,7 +301,7 @@ impl Machines {
         }
     }
 
-    /// Whether all servers that run have the same.
+    /// Returns whether all running servers that apply commands have the same state.
     fn are_equal(&self, world: &World) -> bool {
         let mut running = applying(world).filter_map(|id| self.data(id));
         let first = running.next();

@@ -1,4 +1,4 @@
-//! What is promised of both worlds, over many seeds.
+//! Tests of the availability and consistency of Raft and of CRDTs, across many seeds.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ fn outcomes(app: App) -> impl Iterator<Item = Outcome> {
     (1..=SEEDS).map(move |seed| run(app, Arc::clone(&scenario), seed))
 }
 
-/// Five servers are cut in two for ten seconds, while all are asked all the time.
+/// Partitions five servers for ten seconds while clients keep sending requests to all of them.
 #[test]
 fn a_minority_confirms_nothing_and_replicas_all() {
     let clients = [1, 2, 3, 4, 5]
@@ -79,7 +79,7 @@ fn the_account_is_overdrawn_in_one_world_only() {
     }
 }
 
-/// Where everybody may go on without asking, each application says whether that was right.
+/// Three of the applications keep their invariant without coordination, and three need consensus.
 #[test]
 fn each_world_is_right_for_some() {
     for (app, needs_raft) in [
@@ -101,7 +101,7 @@ fn each_world_is_right_for_some() {
     }
 }
 
-/// Where many more want a seat than there are, each server sells its share, and no seat twice.
+/// Demand far exceeds supply, so each server sells its share and then has to reject requests.
 #[test]
 fn no_seat_is_sold_twice() {
     let text = "until 8s\nclient near 1 every 20ms\nclient near 4 every 20ms\n\
@@ -113,7 +113,7 @@ fn no_seat_is_sold_twice() {
             let answers = course.requests.iter().filter_map(|it| it.effect.as_ref());
             answers.filter(|effect| effect.answer.done).count() as u64
         });
-        // Nobody asks at the other servers, which may keep one each.
+        // The three servers without clients may each be left with one seat.
         assert!(sold[0] == 100 && (97..=100).contains(&sold[1]), "{sold:?}");
         for (sold, verdicts) in sold.into_iter().zip(&outcome.verdicts) {
             assert_eq!(verdicts.shows, Shown::Number(100 - sold));
@@ -129,7 +129,7 @@ fn the_same_run_comes_out_again() {
     assert_ne!(digest(1), digest(2));
 }
 
-/// Servers that crash, and links that lose messages, keep no replica from having all in the end.
+/// The replicas converge despite crashes, pauses, partitions and message loss.
 #[test]
 fn replicas_converge_whatever_happens() {
     let text = "loss 30%\nuntil 8s\nclient near 1 every 100ms\nclient near 3 every 100ms\n\
@@ -150,7 +150,7 @@ fn replicas_converge_whatever_happens() {
     }
 }
 
-/// Whoever mends the network earlier finds the money still there, in both worlds.
+/// Healing the partition early prevents the overdraft, so both systems end with the same balance.
 #[test]
 fn what_a_reader_does_happens_in_both_worlds() {
     let mut run = Run::new(App::Bank.scenario().unwrap(), 1);

@@ -1,6 +1,20 @@
-//! A number from which everybody takes and that never falls below nothing, although nobody asks
-//! before: each replica has a share of it, takes from that alone, and passes on what others need
-//! more (Balegas et al., 2015).
+//! Bounded counter: a CRDT that replicas decrement without coordination and that never goes below
+//! zero (Balegas et al., 2015).
+//!
+//! Each replica holds a share of the total in escrow. It can spend only its own share, and can
+//! transfer part of it to a replica that has less.
+//!
+//! ```
+//! use raftworks_labs::crdt::BoundedCounter;
+//! use raftworks_sim::ServerId;
+//!
+//! let mut seats = BoundedCounter::default();
+//! seats.add(ServerId(1), 10);
+//! assert!(seats.take(ServerId(1), 3).is_some());
+//! // Seats remain, but replica 2 holds none of them.
+//! assert!(seats.take(ServerId(2), 1).is_none());
+//! assert_eq!(seats.value(), 7);
+//! ```
 
 use std::collections::BTreeMap;
 
@@ -9,18 +23,18 @@ use serde::Serialize;
 
 use super::Merge;
 
-/// The number, and who may take how much of it.
+/// A non-negative counter whose value is divided into per-replica shares.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
 pub struct BoundedCounter {
-    /// How much each replica gave to each in all; what one has from the beginning it gave to
-    /// itself. Only the giver changes it, and it only grows.
+    /// Cumulative transfers, keyed by sender and recipient. An increment is recorded as a replica's
+    /// transfer to itself. Only the sender updates an entry, and entries only grow.
     given: BTreeMap<(ServerId, ServerId), u64>,
-    /// How much each has taken.
+    /// Cumulative decrements by each replica.
     taken: BTreeMap<ServerId, u64>,
 }
 
 impl BoundedCounter {
-    /// There is so much more, and this replica has it.
+    /// Increments the counter and `replica`'s share by `count`. Returns the delta.
     pub fn add(&mut self, replica: ServerId, count: u64) -> BoundedCounter {
         self.give(replica, replica, count)
     }
@@ -34,15 +48,17 @@ impl BoundedCounter {
         }
     }
 
-    /// What is left, as far as is known here.
+    /// Returns the counter's value according to the updates merged so far.
     pub fn value(&self) -> u64 {
         let own = self.given.iter().filter(|((from, to), _)| from == to);
         let all: u64 = own.map(|(_, count)| count).sum();
         all.saturating_sub(self.taken.values().sum())
     }
 
-    /// How much a replica may take without asking. Nobody knows of more than there is: what it
-    /// was given is known to it later than to the giver.
+    /// Returns the amount that `replica` can take without coordination.
+    ///
+    /// A replica never overestimates its own share: it sees its outgoing transfers immediately, and
+    /// incoming ones only after the sender has made them.
     pub fn share(&self, replica: ServerId) -> u64 {
         let (mut has, mut gone) = (0, self.taken.get(&replica).copied().unwrap_or(0));
         for (&(from, to), count) in &self.given {
@@ -55,7 +71,8 @@ impl BoundedCounter {
         has.saturating_sub(gone)
     }
 
-    /// Takes so much; nothing where the share of this replica is too small.
+    /// Decrements the counter by `count` and returns the delta, or `None` if `replica`'s share is
+    /// too small.
     pub fn take(&mut self, replica: ServerId, count: u64) -> Option<BoundedCounter> {
         if self.share(replica) < count {
             return None;
@@ -68,7 +85,8 @@ impl BoundedCounter {
         })
     }
 
-    /// Gives another replica half of what it has less, as far as is known here.
+    /// Transfers half of the difference between the two shares from `from` to `to`. Returns the
+    /// delta, or `None` if there is nothing to transfer.
     pub fn pass_on(&mut self, from: ServerId, to: ServerId) -> Option<BoundedCounter> {
         let more = self.share(from).saturating_sub(self.share(to));
         let count = Some(more / 2).filter(|count| *count > 0)?;

@@ -1,4 +1,6 @@
-//! Counters: each replica has a number of its own, which only it changes.
+//! Grow-only and increment/decrement counter CRDTs.
+//!
+//! Each replica updates only its own count, so merging can take the maximum per replica.
 
 use std::collections::BTreeMap;
 
@@ -7,19 +9,19 @@ use serde::Serialize;
 
 use super::Merge;
 
-/// A counter that only grows.
+/// A grow-only counter (G-Counter).
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
 pub struct GCounter(BTreeMap<ServerId, u64>);
 
 impl GCounter {
-    /// Counts so many more.
+    /// Increments `replica`'s count by `amount` and returns the delta.
     pub fn add(&mut self, replica: ServerId, more: u64) -> GCounter {
         let own = self.0.entry(replica).or_default();
         *own = own.saturating_add(more);
         GCounter(BTreeMap::from([(replica, *own)]))
     }
 
-    /// What all have counted, as far as is known here.
+    /// Returns the sum of all replicas' counts, saturating at `u64::MAX`.
     pub fn value(&self) -> u64 {
         let counts = self.0.values();
         counts.fold(0, |sum, count| sum.saturating_add(*count))
@@ -40,7 +42,8 @@ impl Merge for GCounter {
     }
 }
 
-/// A counter that grows and shrinks: one for each direction.
+/// A counter that supports increments and decrements (PN-Counter), made of one [`GCounter`] for
+/// each.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
 pub struct PnCounter {
     up: GCounter,
@@ -48,7 +51,7 @@ pub struct PnCounter {
 }
 
 impl PnCounter {
-    /// Changes it by so much.
+    /// Adds `change`, which may be negative, and returns the delta.
     pub fn add(&mut self, replica: ServerId, change: i64) -> PnCounter {
         let mut delta = PnCounter::default();
         if change < 0 {
@@ -59,7 +62,7 @@ impl PnCounter {
         delta
     }
 
-    /// The sum of all changes that are known here.
+    /// Returns the sum of the increments minus the sum of the decrements.
     pub fn value(&self) -> i64 {
         let [up, down] =
             [&self.up, &self.down].map(|it| i64::try_from(it.value()).unwrap_or(i64::MAX));

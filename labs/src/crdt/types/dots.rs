@@ -1,8 +1,24 @@
-//! Sets and maps that need no tombstones.
+//! Add-wins (observed-remove) set and map CRDTs without tombstones.
 //!
-//! Every change has a *dot*: its replica, and which of its changes it is. What a replica has
-//! heard of is a version vector. A dot that one replica has heard of and does not hold any
-//! more was removed there, so that no tombstone has to say so (Bieniusa et al., RR-8083).
+//! Every write is tagged with a *dot*: the ID of its replica and a per-replica sequence number.
+//! Each replica also keeps a *causal context*, a version vector of the dots that it has seen. A dot
+//! that is in the context but no longer stored must have been removed, so no tombstone is needed
+//! (Bieniusa et al., RR-8083).
+//!
+//! ```
+//! use raftworks_labs::crdt::{AddWinsSet, Merge};
+//! use raftworks_sim::ServerId;
+//!
+//! let mut a = AddWinsSet::default();
+//! a.set(ServerId(1), "milk", ());
+//! let mut b = a.clone();
+//!
+//! // One replica removes the item while the other adds it again.
+//! a.remove("milk");
+//! b.set(ServerId(2), "milk", ());
+//! a.merge(&b);
+//! assert!(a.keys().eq([&"milk"]));
+//! ```
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,11 +27,11 @@ use serde::Serialize;
 
 use super::Merge;
 
-/// A change: whose, and which one of them, from 1.
+/// Unique ID of a write: its replica and its sequence number there, starting at 1.
 type Dot = (ServerId, u64);
 
-/// The dots that a replica has heard of: for each replica all up to a number, and a few more
-/// that came before their predecessors.
+/// The set of dots that a replica has seen: a version vector, plus any dots that arrived ahead of
+/// their predecessors.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize)]
 struct Heard {
     up_to: BTreeMap<ServerId, u64>,
@@ -31,7 +47,7 @@ impl Heard {
         dot.1 <= self.last(dot.0) || self.more.contains(dot)
     }
 
-    /// Whether it has heard of all that the other one has.
+    /// Returns whether this context contains every dot in `other`.
     fn knows(&self, other: &Heard) -> bool {
         let mut up_to = other.up_to.iter();
         up_to.all(|(replica, count)| *count <= self.last(*replica))
@@ -47,7 +63,8 @@ impl Heard {
             .collect();
         for replica in replicas {
             let mut last = self.last(replica).max(other.last(replica));
-            // In order, so that each can make room for the next.
+            // Fold contiguous dots into the version vector, in ascending order so that each one can
+            // close the gap before the next.
             while let Some(&dot) = self.more.range((replica, 0)..=(replica, last + 1)).next() {
                 self.more.remove(&dot);
                 last = last.max(dot.1);
@@ -59,19 +76,20 @@ impl Heard {
     }
 }
 
-/// Values under keys. A key that is changed here and removed there, by replicas that did not
-/// know of each other, stays: the change wins. One that is changed on both sides has both
-/// values.
+/// An add-wins, multi-value map.
+///
+/// If a key is written and removed concurrently, the write wins. Concurrent writes to the same key
+/// are all kept.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Keyed<K, V> {
     held: BTreeMap<K, BTreeMap<Dot, V>>,
-    /// Under which key each dot is held, so that a small change is merged quickly.
+    /// Reverse index from dot to key, which makes merging a small delta cheap.
     #[serde(skip)]
     keys: BTreeMap<Dot, K>,
     heard: Heard,
 }
 
-/// A set in which adding wins over removing.
+/// A set in which an add wins over a concurrent remove.
 pub type AddWinsSet<T> = Keyed<T, ()>;
 
 impl<K, V> Default for Keyed<K, V> {
@@ -85,13 +103,13 @@ impl<K, V> Default for Keyed<K, V> {
 }
 
 impl<K: Ord + Clone, V: Clone + PartialEq> Keyed<K, V> {
-    /// Gives a key this value, in the place of all that are known here.
+    /// Sets `key` to `value`, replacing all values that this replica has seen. Returns the delta.
     pub fn set(&mut self, replica: ServerId, key: K, value: V) -> Self {
         let dot = (replica, self.heard.last(replica) + 1);
         self.replace(key, Some((dot, value)))
     }
 
-    /// Removes a key as it is known here.
+    /// Removes the values of `key` that this replica has seen. Returns the delta.
     pub fn remove(&mut self, key: K) -> Self {
         self.replace(key, None)
     }
@@ -111,17 +129,17 @@ impl<K: Ord + Clone, V: Clone + PartialEq> Keyed<K, V> {
         delta
     }
 
-    /// The values of a key: several, where replicas did not know of each other.
+    /// Returns the values of `key`. There is more than one after concurrent writes.
     pub fn get(&self, key: &K) -> impl Iterator<Item = &V> {
         self.held.get(key).into_iter().flat_map(BTreeMap::values)
     }
 
-    /// All keys, in order.
+    /// Returns the keys in ascending order.
     pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> {
         self.held.keys()
     }
 
-    /// What the other one has heard of, and does not hold any more.
+    /// Returns the dots stored here that `other` has seen and removed.
     fn removed_in(&self, other: &Self) -> Vec<Dot> {
         if other.heard.up_to.is_empty() {
             let heard = other.heard.more.iter();
@@ -129,7 +147,7 @@ impl<K: Ord + Clone, V: Clone + PartialEq> Keyed<K, V> {
                 heard.filter(|dot| self.keys.contains_key(dot) && !other.keys.contains_key(dot));
             return removed.copied().collect();
         }
-        // Both are in order: going through them side by side is quicker than looking up each.
+        // Both maps are sorted, so a merge join is faster than one lookup per dot.
         let mut theirs = other.keys.keys().peekable();
         let is_gone = |dot: &&Dot| {
             while theirs.next_if(|their| their < dot).is_some() {}
@@ -172,7 +190,7 @@ impl<K: Ord + Clone, V: Clone + PartialEq> Merge for Keyed<K, V> {
         self.heard.merge(&other.heard);
     }
 
-    /// One for each dot, held or removed.
+    /// Returns one part per dot, whether it is still stored or was removed.
     fn parts(&self) -> Vec<Self> {
         let up_to = self.heard.up_to.iter();
         let dots = up_to.flat_map(|(&replica, &last)| (1..=last).map(move |n| (replica, n)));

@@ -1,9 +1,22 @@
 //! Conflict-free replicated data types (CRDTs): values that each replica updates without
 //! coordination, and that converge once every replica has seen every update.
 //!
-//! Each update returns a *delta*, a small value of the same type that other replicas merge.
-//! [`sync`] has the protocols that deliver updates. The merge laws are property tests in
-//! `tests.rs`.
+//! Each update returns a *delta*, a small value of the same type that other replicas [`Merge`] into
+//! their state. The protocols that deliver the updates are in [`sync`].
+//!
+//! ```
+//! use raftworks_labs::crdt::{GCounter, Merge};
+//! use raftworks_sim::ServerId;
+//!
+//! let (mut a, mut b) = (GCounter::default(), GCounter::default());
+//! let delta = a.add(ServerId(1), 2);
+//! b.add(ServerId(2), 3);
+//!
+//! // Delivering a delta twice is harmless.
+//! b.merge(&delta);
+//! b.merge(&delta);
+//! assert_eq!(b.value(), 5);
+//! ```
 
 #![allow(
     clippy::return_self_not_must_use,

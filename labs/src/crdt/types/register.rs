@@ -1,11 +1,12 @@
-//! A register that keeps the last value written, by the clocks of the writers.
+//! Last-writer-wins register CRDT.
 
 use raftworks_sim::{ServerId, Time};
 use serde::Serialize;
 
 use super::Merge;
 
-/// Of two values the later one stays, and the other one is gone without a trace.
+/// A register that keeps the value with the latest timestamp and silently discards concurrent
+/// writes.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct LwwRegister<V> {
     written: Option<((u64, ServerId), V)>,
@@ -18,8 +19,10 @@ impl<V> Default for LwwRegister<V> {
 }
 
 impl<V: Clone + PartialEq> LwwRegister<V> {
-    /// Writes a value. It is later than what is known here, whatever the clock says; between
-    /// two of the same time the number of the writer decides, which is the same everywhere.
+    /// Writes `value` and returns the delta.
+    ///
+    /// The timestamp is `now`, raised if necessary so that it is later than the current value's.
+    /// Ties are broken by replica ID, so all replicas pick the same winner.
     pub fn write(&mut self, replica: ServerId, now: Time, value: V) -> Self {
         let known = self.written.as_ref();
         let after = known.map_or(0, |((us, _), _)| us + 1);
@@ -27,7 +30,7 @@ impl<V: Clone + PartialEq> LwwRegister<V> {
         self.clone()
     }
 
-    /// The value, if any was written.
+    /// Returns the current value, or `None` if nothing has been written.
     pub fn value(&self) -> Option<&V> {
         self.written.as_ref().map(|(_, value)| value)
     }

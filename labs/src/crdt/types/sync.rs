@@ -1,6 +1,7 @@
-//! How replicas hear of each other's changes, over links that lose and reorder: by whole
-//! values, by deltas, by operations, or by comparing hashes first. When they speak, and to whom,
-//! is the caller's business.
+//! Protocols that synchronize CRDT replicas over links that can drop and reorder messages.
+//!
+//! Replicas can exchange full states, deltas, operations or Merkle tree hashes. The protocols do no
+//! I/O: the caller decides when to gossip and with which peer.
 
 mod deltas;
 mod merkle;
@@ -14,18 +15,19 @@ use raftworks_sim::ServerId;
 
 use super::Merge;
 
-/// What one replica of a value `S` knows of the others, and what it tells them.
+/// One replica's side of a protocol that synchronizes a CRDT of type `S`.
 pub trait Protocol<S>: Default {
-    /// What travels.
+    /// The message type that replicas exchange.
     type Message;
 
-    /// This replica made a change.
+    /// Records an update to the local state that came from `replica`.
     fn changed(&mut self, replica: ServerId, delta: S);
 
-    /// What it has to tell another one.
+    /// Returns the message that starts an exchange with peer `to`, or `None` if there is nothing to
+    /// send.
     fn gossip(&self, state: &S, to: ServerId) -> Option<Self::Message>;
 
-    /// Takes a message in, and answers it.
+    /// Handles a message, merges any updates in it into `state`, and returns the reply, if any.
     fn receive(
         &mut self,
         state: &mut S,
@@ -33,16 +35,17 @@ pub trait Protocol<S>: Default {
         message: Self::Message,
     ) -> Option<Self::Message>;
 
-    /// After a crash: forgets what was not on the disk.
+    /// Discards volatile protocol state after a crash.
     fn restart(&mut self) {}
 
-    /// How many changes have arrived, and wait for others that they depend on.
+    /// Returns the number of received updates that are buffered until their causal dependencies
+    /// arrive.
     fn waiting(&self) -> usize {
         0
     }
 }
 
-/// All of these in one, if there are any.
+/// Merges all `parts` into one value. Returns `None` if there are none.
 fn join<'a, S: Merge + Default + 'a>(parts: impl Iterator<Item = &'a S>) -> Option<S> {
     let mut all: Option<S> = None;
     parts.for_each(|part| all.get_or_insert_default().merge(part));

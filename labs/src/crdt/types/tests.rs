@@ -1,5 +1,4 @@
-//! The laws of merging, for random changes that were partly heard of, and that deltas bring
-//! about the same as whole values.
+//! Property tests for the CRDT merge laws, and tests of the synchronization protocols.
 
 use std::fmt::Debug;
 
@@ -9,7 +8,7 @@ use raftworks_sim::{ServerId, Time};
 use super::sync::{Deltas, Merkle, Operations, Protocol};
 use super::*;
 
-/// One of three replicas changes something, or hears of another one.
+/// One step of a test with three replicas: a local update, or a merge from another replica.
 #[derive(Clone, Copy, Debug)]
 enum Move {
     Change(usize, u8),
@@ -24,7 +23,8 @@ fn moves() -> impl Strategy<Value = Vec<Move>> {
     prop::collection::vec(one, 0..40)
 }
 
-/// Plays the moves on whole values, and by deltas; then looks at all laws.
+/// Runs the steps once with full-state merges and once with deltas, and asserts that the results
+/// are equal and obey the merge laws.
 fn hold<S: Merge + Default + Debug>(moves: &[Move], change: impl Fn(&mut S, ServerId, u8) -> S) {
     let mut states: [S; 3] = Default::default();
     let mut replicas: [(S, Deltas<S>); 3] = Default::default();
@@ -62,7 +62,7 @@ fn id(replica: usize) -> ServerId {
     ServerId(replica as u64 + 1)
 }
 
-/// One replica speaks to another, and they answer each other. Counts the messages.
+/// Runs one gossip exchange to completion and returns the number of messages sent.
 fn talk<S, P: Protocol<S>>(replicas: &mut [(S, P)], mut from: usize, mut to: usize) -> usize {
     let (state, protocol) = &replicas[from];
     let (mut next, mut count) = (protocol.gossip(state, id(to)), 0);

@@ -1,5 +1,8 @@
-//! The laboratory of two worlds, as it is shown: the same requests with Raft and without, side
-//! by side at one moment.
+//! View model of the CRDT lab, which shows Raft and CRDTs side by side as they handle the same
+//! requests.
+//!
+//! The comparison is computed once for the whole run, and [`view`] presents it as of a given time.
+//! Every pair of values holds Raft first and CRDTs second.
 
 mod picture;
 mod verdicts;
@@ -20,7 +23,7 @@ use raftworks_view::narration::reading_ms;
 use raftworks_view::pace::APPLICATION_PLAYBACK_S;
 use raftworks_view::words::situations::{capital, number};
 
-/// The applications in the order of the room: one that needs Raft, then one that does not.
+/// The applications in display order, starting with one that needs Raft and one that does not.
 pub const ORDER: [App; 6] = [
     App::Bank,
     App::Likes,
@@ -30,78 +33,81 @@ pub const ORDER: [App; 6] = [
     App::Configuration,
 ];
 
-/// What the room says and draws at a moment.
+/// Everything that the CRDT lab displays at one point in time.
 #[derive(Clone, PartialEq, Debug)]
 pub struct WorldsView {
-    /// The application, in a few words.
+    /// Short description of the application.
     pub app: &'static str,
-    /// What has come of it by now.
+    /// The caption's headline, which summarizes the run so far.
     pub headline: &'static str,
-    /// Why, or what is about to happen.
+    /// The rest of the caption: an explanation, or what happens next.
     pub more: String,
-    /// The same facts of both worlds.
+    /// The current state: the responses on each side of the partition, and the value that the
+    /// servers agree on.
     pub rows: Vec<Row>,
-    /// What is true of them in the end.
+    /// The final consistency and latency results.
     pub verdicts: Vec<Row>,
-    /// What has to be put right then.
+    /// Descriptions of the conflicts that the CRDT run ends with.
     pub conflicts: Vec<String>,
-    /// What there is to see: with Raft, and without.
+    /// The data for drawing each system.
     pub worlds: [WorldView; 2],
-    /// Whether the network is cut now.
+    /// Whether the network is currently partitioned.
     pub is_cut: bool,
-    /// Whether both sides have asked: nothing new comes until the network is mended.
+    /// Whether every side of the partition has had a request accepted by the CRDTs, so that nothing
+    /// new happens until it heals.
     pub is_told: bool,
-    /// Whether all has been told.
+    /// Whether the demonstration has finished.
     pub is_over: bool,
-    /// The next application, and what its button says.
+    /// The application to suggest next, and the label of its button.
     pub next: (App, &'static str),
 }
 
-/// A line of facts.
+/// A table row that compares the two systems.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Row {
-    /// What it is about.
+    /// The row's label.
     pub name: String,
-    /// What is so with Raft, and without.
+    /// The values for Raft and for CRDTs.
     pub cells: [Fact; 2],
 }
 
-/// A fact, and whether it breaks the application's own rule.
+/// A displayed value that can be flagged as a violation.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Fact {
-    /// In a few words.
+    /// The localized text.
     pub text: String,
-    /// Whether that must not be.
+    /// Whether the value violates the application's invariant.
     pub is_bad: bool,
 }
 
-/// One world at a moment.
+/// The state of one system at one point in time.
 #[derive(Clone, PartialEq, Debug)]
 pub struct WorldView {
-    /// What it is called.
+    /// The localized name of the system.
     pub name: &'static str,
-    /// What each server shows, for each side of the cut.
+    /// Each server's value, grouped by side of the partition.
     pub sides: Vec<Vec<Fact>>,
-    /// What each side is told.
+    /// A summary of the responses on each side of the partition.
     pub told: Vec<Fact>,
 }
 
-/// Where the run is.
+/// The phase of the demonstration, which selects the caption.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Stage {
     Before,
     Cut,
-    /// Both sides have asked: that is where the worlds differ.
+    /// Both sides of the partition have sent requests, which is where the systems diverge.
     Asked,
     Mended,
     After,
 }
 
-/// A page stands still while both worlds are computed: so many events it bears, and requests.
+/// Limits on the size of a run, because the UI is blocked while the comparison is computed.
 const MOST_EVENTS: u64 = 100_000;
 const MOST_REQUESTS: usize = 500;
 
-/// Both worlds of a run with an application, unless that takes too long for a page.
+/// Replays `run` on both systems. Returns `None` if its scenario has no application or it is too
+/// large to compute without freezing the UI.
 pub fn outcome(run: &Run) -> Option<Outcome> {
     let (app, until) = (App::of(run.scenario())?, run.scenario().until);
     let again = Run::replay(
@@ -118,7 +124,7 @@ pub fn outcome(run: &Run) -> Option<Outcome> {
     (trial.world().history().records().count() <= MOST_REQUESTS).then(|| play(app, again))
 }
 
-/// Both worlds at a moment.
+/// Builds the view of `comparison` at time `now`.
 pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
     let place = place_of(outcome.app);
     let (app, next) = (&words::app_words(outcome.app), (place + 1) % ORDER.len());
@@ -170,7 +176,8 @@ pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
         }),
         is_cut: is_cut_now,
         is_told: stage == Stage::Asked,
-        // While people go on asking, some server always lacks something.
+        // While clients keep sending requests, some server always lags. Wait until all agree,
+        // unless they never converge.
         is_over: stage == Stage::After
             && now >= end(outcome)
             && (do_all_agree || !have_converged(outcome)),
@@ -182,7 +189,8 @@ pub fn view(outcome: &Outcome, now: Time) -> WorldsView {
     }
 }
 
-/// What is said. An application's own sentences are for runs of which they are true.
+/// Returns the headline and explanation for `stage`. Application-specific captions are used only if
+/// the run matches what they describe.
 fn sentence(outcome: &Outcome, stage: Stage) -> (&'static str, String) {
     let (app, without) = (words::app_words(outcome.app), &outcome.verdicts[1]);
     let askers: Vec<u32> = outcome.courses[1]
@@ -228,7 +236,8 @@ fn sentence(outcome: &Outcome, stage: Stage) -> (&'static str, String) {
     (headline, more.to_owned())
 }
 
-/// When each sentence begins, in microseconds, and how long it takes to read what is new in it.
+/// Returns each caption's start time in microseconds, and the time needed to read its new text in
+/// milliseconds.
 pub fn cues(outcome: &Outcome) -> Vec<(u64, f64)> {
     let cut = outcome.cut.iter().flat_map(|cut| {
         let read = cut.from.after_us(passed_us(outcome.until, CUT_S));
@@ -249,7 +258,8 @@ pub fn cues(outcome: &Outcome) -> Vec<(u64, f64)> {
     cues
 }
 
-/// The servers on each side of the cut; without one, all of them.
+/// Returns the servers on each side of the partition, or one group of all servers if there is no
+/// partition.
 fn sides_of(outcome: &Outcome) -> Vec<Vec<ServerId>> {
     let last = outcome.courses[1].shown.iter().map(|it| it.1.0).max();
     let all = || vec![(1..=last.unwrap_or(0)).map(ServerId).collect()];
@@ -267,21 +277,21 @@ fn place_of(app: App) -> usize {
     ORDER.iter().position(|other| *other == app).unwrap_or(0)
 }
 
-/// How long it stands at least that the network is cut.
+/// Minimum real time for which the caption about the partition is shown.
 const CUT_S: u64 = 2;
-/// How long the last sentence stands before time stops.
+/// Real time for which the last caption is shown before playback stops.
 const LAST_S: u64 = 4;
 
-/// How much virtual time passes in so many seconds of the reader.
+/// Converts `seconds` of playback into simulated microseconds, for a scenario that ends at `until`.
 fn passed_us(until: Time, seconds: u64) -> u64 {
     until.0 * seconds / APPLICATION_PLAYBACK_S
 }
 
-/// From when on it can be told how it ended.
+/// Returns the earliest time at which the final result is known.
 fn decided_at(outcome: &Outcome) -> Time {
     let [with_raft, without] = &outcome.courses;
     let agreed = with_raft.agreed_at.zip(without.agreed_at);
-    // Where requests can be in conflict, the last one may still be.
+    // If requests can conflict, the result is not known until the last response.
     let may_conflict = words::app_words(outcome.app).gets.is_some();
     let done = without
         .requests
@@ -321,13 +331,13 @@ fn stage(outcome: &Outcome, now: Time) -> Stage {
     }
 }
 
-/// The servers of a side of the cut.
+/// Returns the servers on the given side of the partition.
 fn side_of(cut: Option<&Cut>, side: usize) -> &[ServerId] {
     let side = cut.and_then(|cut| cut.sides.get(side));
     side.map_or(&[], Vec::as_slice)
 }
 
-/// Whether something was done by now, at one of these servers, that has to be put right.
+/// Returns whether one of `servers` has executed a conflicting request by `now`.
 fn has_conflict(outcome: &Outcome, world: usize, now: Time, servers: &[ServerId]) -> bool {
     let course = &outcome.courses[world];
     let mut conflicts = outcome.verdicts[world].conflicts.iter();
@@ -341,7 +351,7 @@ fn has_conflict(outcome: &Outcome, world: usize, now: Time, servers: &[ServerId]
     })
 }
 
-/// What those were told who asked at one side.
+/// Summarizes the responses on one side of the partition as localized text.
 fn told(app: &AppWords, counts: Counts, is_cut: bool) -> String {
     match (counts.waiting, counts.accepted, counts.refused) {
         (0, 0, 0) => t!("crdt-nobody").to_owned(),
@@ -374,7 +384,8 @@ fn servers(outcome: &Outcome, world: usize, now: Time, ids: &[ServerId]) -> Vec<
     ids.iter().copied().map(fact).collect()
 }
 
-/// What all servers show, if that is the same.
+/// Returns the value that all servers display, or `None` if they differ or the network is
+/// partitioned.
 fn agreed(outcome: &Outcome, world: usize, now: Time) -> Option<Fact> {
     let servers = servers(outcome, world, now, &outcome.verdicts[world].servers);
     let first = servers.first().cloned().unwrap_or_default();
@@ -383,7 +394,7 @@ fn agreed(outcome: &Outcome, world: usize, now: Time) -> Option<Fact> {
 }
 
 fn person(client: ClientId) -> String {
-    // The first client is the reader.
+    // Client 0 is the user, so the named people start at client 1.
     let place = (client.0 as usize).checked_sub(1);
     let people = [t!("crdt-person-first"), t!("crdt-person-second")];
     let person = place.and_then(|place| people.get(place));

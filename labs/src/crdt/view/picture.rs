@@ -1,5 +1,7 @@
-//! Both worlds as a picture: beside each other, or one below the other where there is less
-//! room. Servers stand on a ring, side after side of the cut, the first one on top.
+//! Draws the Raft and CRDT systems side by side, or stacked if the viewport is narrow.
+//!
+//! Each system's servers form a ring, grouped by side of the partition, with the first side at the
+//! top.
 
 use std::f64::consts::TAU;
 
@@ -10,12 +12,12 @@ use raftworks_view::fixed::tenths;
 use raftworks_view::picture::Point;
 use raftworks_view::picture::svg::{Anchor, Drawing};
 
-/// Of more servers than this, each side shows its first ones.
+/// Target number of servers to draw. In larger clusters, each side shows only its first few.
 const MOST_SERVERS: usize = 9;
-/// The size in which one world is drawn as it was designed.
+/// Width and height in pixels at which one system is drawn at scale 1.
 const DESIGNED: (f64, f64) = (400.0, 520.0);
 
-/// Draws them in a place of this size.
+/// Draws both systems in an area of the given width and height, in pixels.
 pub fn draw(view: &WorldsView, (width, height): (f64, f64)) -> Chart {
     let mut drawing = Drawing::default();
     if width < 1.0 || height < 1.0 {
@@ -57,7 +59,7 @@ pub fn draw(view: &WorldsView, (width, height): (f64, f64)) -> Chart {
     Chart::new(view.headline, drawing, (width, height))
 }
 
-/// Where one world is drawn.
+/// The rectangle in which one system is drawn.
 struct Area {
     corner: Point,
     width: f64,
@@ -68,7 +70,8 @@ impl Area {
     fn draw(&self, world: &WorldView, is_cut: bool, drawing: &mut Drawing) {
         let scale = (self.width / DESIGNED.0).min(self.height / DESIGNED.1);
         let scale = scale.clamp(0.5, 1.3);
-        // Above the ring stand the name and what one side is told, below it the other.
+        // Leave space above the ring for the title and one side's responses, and below it for the
+        // other side's.
         let free = self.height / 2.0 - 34.0 - 37.0 * scale;
         let radius = (self.width * 0.34)
             .min(self.height * 0.28)
@@ -95,7 +98,7 @@ impl Area {
         let step = TAU / counts.iter().sum::<usize>().max(2) as f64;
         let size = (37.0 * scale).min(radius * (step / 2.0).sin() * 0.95);
         let on_ring = |angle: f64, far: f64| middle.plus(far * angle.sin(), -far * angle.cos());
-        // Clockwise from the top.
+        // Angles run clockwise from the top.
         let mut angle = -step * counts.first().copied().unwrap_or(0) as f64 / 2.0;
         let mut borders = Vec::new();
         for (side, count) in world.sides.iter().zip(counts) {
@@ -130,10 +133,10 @@ impl Area {
     }
 }
 
-/// A server, with what it shows.
+/// Draws a server as a circle that contains its value.
 fn purse(server: &Fact, at: Point, radius: f64, drawing: &mut Drawing) {
     drawing.circle(class("purse", server), at, radius, None);
-    // A long word must stay inside.
+    // Use a smaller font for long text, so that it fits in the circle.
     let part = if server.text.chars().count() > 5 {
         0.4
     } else {
@@ -149,7 +152,8 @@ fn purse(server: &Fact, at: Point, radius: f64, drawing: &mut Drawing) {
     );
 }
 
-/// One curve between two sides; between more, a line from the middle to each border.
+/// Returns the SVG path of the partition: one curve for two sides, and otherwise a line from the
+/// center to each border.
 fn cut(borders: &[Point], middle: Point) -> String {
     let at = |point: &Point| format!("{} {}", tenths(point.x), tenths(point.y));
     if let [left, right] = borders {

@@ -1,4 +1,4 @@
-//! What the room says and draws at its moments.
+//! Tests of the CRDT lab's captions, tables and drawing.
 
 use super::*;
 use crate::t;
@@ -81,7 +81,8 @@ fn the_picture_has_all_servers_in_both_worlds() {
     assert_eq!(draw(&view, (0.0, 0.0)).drawing, "");
 }
 
-/// Whatever the reader played before they came here.
+/// The lab adapts to the cluster that the user was last running, so try that of every built-in
+/// scenario.
 #[test]
 fn each_lesson_comes_out_on_the_cluster_of_each_scenario() {
     for file in raftworks_view::scenarios::LIST {

@@ -1,4 +1,4 @@
-//! How it ends in both worlds, and the ledger of what has to be put right without Raft.
+//! Final results of the CRDT lab: the comparison table and the list of conflicts in the CRDT run.
 
 use crate::crdt::comparison::{Outcome, Verdicts};
 
@@ -7,10 +7,10 @@ use crate::crdt::words;
 use crate::t;
 use raftworks_view::i18n;
 
-/// The most conflicts that are told one by one.
+/// Maximum number of conflicts that are listed individually.
 const MOST_CONFLICTS: usize = 5;
 
-/// The verdicts, side by side.
+/// Returns the rows of the table of final results.
 pub(super) fn rows(outcome: &Outcome) -> Vec<Row> {
     let row = |name: &str, say: fn(&Verdicts) -> String| Row {
         name: name.to_owned(),
@@ -45,7 +45,10 @@ fn span(us: Option<u64>) -> String {
     us.map_or_else(|| t!("crdt-nobody").to_owned(), i18n::span)
 }
 
-/// What was overdrawn, overwritten or undone: when, where, and by whom.
+/// Describes the conflicting and undone requests of the CRDT run, each with its time, server and
+/// client.
+///
+/// Only the first few are listed, followed by a count of the rest.
 pub fn conflicts(outcome: &Outcome) -> Vec<String> {
     let without = &outcome.verdicts[1];
     let tell = |request: &usize| {

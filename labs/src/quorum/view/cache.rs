@@ -1,4 +1,4 @@
-//! What takes long to find out, and stays the same until something changes.
+//! Memoizes the quorum lab's analyses, whose cost is exponential in the number of voters.
 
 use std::cell::RefCell;
 
@@ -6,7 +6,8 @@ use crate::quorum::plan::{NoWay, Step, Way, plan};
 use crate::quorum::tolerance::{Outlook, Quorums, Reach, TooMany};
 use raftworks_sim::{Configuration, ServerId, World};
 
-/// What is known of the cluster that is looked at. It may be thrown away at any time.
+/// Cache of the most recent quorum system, fault tolerance and membership plan. It is safe to
+/// discard at any time.
 #[derive(Default)]
 pub struct Known {
     quorums: RefCell<Option<(Configuration, Quorums)>>,
@@ -14,12 +15,13 @@ pub struct Known {
     steps: RefCell<Option<(Trip, Steps)>>,
 }
 
-/// From where to where, how, and who leads.
+/// Inputs of a membership plan: configuration, target voters, strategy and leader.
 type Trip = (Configuration, Vec<ServerId>, Way, Option<ServerId>);
 type Steps = Result<Vec<Step>, NoWay>;
 
 impl Known {
-    /// How a cluster stands.
+    /// Returns the cluster's fault tolerance, recomputing it only if the configuration or
+    /// connectivity has changed.
     pub(super) fn outlook(
         &self,
         configuration: &Configuration,
@@ -44,7 +46,8 @@ impl Known {
         Ok(outlook.clone())
     }
 
-    /// The steps to other members.
+    /// Returns the membership plan for `key`. `failure_probability` is not part of the cache key,
+    /// so it must be the same in every call.
     pub(super) fn steps(&self, asked: Trip, down: f64) -> Steps {
         let mut known = self.steps.borrow_mut();
         let same = known.take().filter(|(before, _)| *before == asked);

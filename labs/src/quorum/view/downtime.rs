@@ -1,4 +1,4 @@
-//! How long clusters are out of service, and what would be better for this one.
+//! Annual downtime by cluster size, and advice on improving the current cluster's availability.
 
 use crate::quorum::advice::advice;
 use crate::quorum::plan::{Way, plan};
@@ -14,27 +14,27 @@ use raftworks_view::i18n::decimal;
 use raftworks_view::settings::governing;
 use raftworks_view::words::situations::number;
 
-/// For clusters of these sizes it is said how long they are out of service.
+/// Cluster sizes in the downtime table.
 const SIZES: std::ops::RangeInclusive<u64> = 3..=7;
 
-/// A year, in seconds.
+/// Number of seconds in an average year of 365.25 days.
 pub const YEAR: f64 = 365.25 * 24.0 * 3_600.0;
 
-/// How long a cluster is out of service.
+/// The expected downtime per year for one cluster size.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Outage {
-    /// How many servers it has.
+    /// Number of servers in the cluster.
     pub servers: u64,
-    /// In a year, in words.
+    /// The downtime as localized text, such as "5 min".
     pub length: String,
-    /// The same on a scale from 0 to 1, where each step is ten times as long.
+    /// The downtime on a logarithmic scale from 0 (one second or less) to 1 (the whole year).
     pub part: f64,
-    /// The smaller cluster that does better.
+    /// The next smaller cluster size, if it has less downtime.
     pub longer_than: Option<u64>,
 }
 
-/// How long clusters of some sizes are out of service in a year, when each server is down
-/// for this part of the time.
+/// Returns the annual downtime for clusters of 3 to 7 servers, each of which is down for the
+/// fraction `failure_probability` of the time.
 pub fn outages(down: f64) -> Vec<Outage> {
     let seconds = |servers: u64| {
         let members = Members::new((1..=servers).map(ServerId).collect()).ok()?;
@@ -54,8 +54,10 @@ pub fn outages(down: f64) -> Vec<Outage> {
     all.iter().enumerate().map(outage).collect()
 }
 
-/// Which voters would do better than the present ones, and the button that makes it so. Each
-/// server is down for this part of the time.
+/// Returns a recommendation to add or remove voters and a button that acts on it, if that would
+/// improve availability.
+///
+/// `failure_probability` is the fraction of the time that each server is down.
 pub fn advised(world: &World, down: f64) -> Option<(String, Button)> {
     let configuration = governing(world)?;
     let members = configuration
@@ -71,12 +73,12 @@ pub fn advised(world: &World, down: f64) -> Option<(String, Button)> {
     let others: Vec<ServerId> = hosts
         .filter(|id| !voters.contains(id) && runs(id))
         .collect();
-    // The last of those that are down, or else of those that follow.
+    // Prefer to remove a follower that is down, and break ties by the highest ID.
     let followers = voters.iter().copied().filter(|id| *id != leader);
     let goes = followers.max_by_key(|id| (!runs(id), *id))?;
     let better = advice(members, &others, Some(goes), down)?;
     let (before, after) = better.availability;
-    // As many digits as it takes to tell the difference from all the time.
+    // Use enough decimal places to distinguish the value from 100%.
     let percent = |part: f64| decimal(100.0 * part, if part < 0.999_99 { 4 } else { 6 });
     let [before, after] = [before, after].map(percent);
     let comes = better

@@ -1,4 +1,5 @@
-//! How many may fail? The reader takes servers off, in thought, and cuts links.
+//! Fault tolerance view: shows how many more servers can fail after the user has hypothetically
+//! stopped servers or cut links.
 
 use crate::quorum::overlap::recounted;
 use crate::quorum::tolerance::TooMany;
@@ -12,7 +13,7 @@ use crate::t;
 use raftworks_view::command::Command;
 use raftworks_view::picture::Imagined;
 
-/// What makes it so.
+/// Returns the actions that would apply `what_if` to the cluster.
 fn actions(world: &World, turned: &Turned) -> Vec<Action> {
     let servers = turned.servers.iter().filter_map(|&id| {
         let (host, it) = (world.host(id)?, Selector::Server(id));
@@ -34,7 +35,7 @@ fn actions(world: &World, turned: &Turned) -> Vec<Action> {
     servers.chain(links).collect()
 }
 
-/// How the cluster would stand.
+/// Builds the view of the cluster's fault tolerance under `what_if`.
 pub(super) fn view(
     world: &World,
     configuration: &Configuration,
@@ -42,7 +43,7 @@ pub(super) fn view(
     known: &Known,
 ) -> LabView {
     let actions = actions(world, turned);
-    // Tried on a copy, so that the simulator itself says what comes of it.
+    // Apply the actions to a clone, so that the simulator determines their effect.
     let tried = (!actions.is_empty()).then(|| {
         let mut tried = world.clone();
         for action in &actions {
@@ -126,7 +127,8 @@ pub(super) fn view(
     }
 }
 
-/// Those who could win an election, where links keep others from it.
+/// Returns the running voters that could win an election, if network faults leave only some of them
+/// able to.
 fn winners(tried: &World, heard: &[ServerId]) -> Option<Vec<ServerId>> {
     let now = Outlook::new(tried);
     let ids = || tried.hosts().iter().map(Host::id);

@@ -1,4 +1,5 @@
-//! Who shall decide? The reader chooses the voters, sees the way there, and goes it.
+//! Membership change view: the user picks the target voters, sees the plan and executes it step by
+//! step.
 
 use crate::quorum::plan::{NoWay, Step, Warning, Way};
 use raftworks_sim::{
@@ -15,10 +16,10 @@ use raftworks_view::page::{Change, Panel};
 use raftworks_view::picture::Imagined;
 use raftworks_view::words::situations::{capital, number};
 
-/// How much of the time each server is said to be down, where steps are compared.
+/// Fraction of the time that each server is assumed to be down when evaluating a step.
 const DOWN: f64 = 0.01;
 
-/// The way to these voters.
+/// Builds the view of the plan that leads to the `target` voters.
 pub(super) fn view(
     world: &World,
     configuration: &Configuration,
@@ -87,7 +88,7 @@ pub(super) fn view(
     view
 }
 
-/// Who votes then, who comes and who goes.
+/// Returns an overlay that highlights the target voters and labels the servers that join or leave.
 fn picture(world: &World, now: &[ServerId], wanted: &[ServerId]) -> Imagined {
     let labels = |id: &ServerId| match (now.contains(id), wanted.contains(id)) {
         (false, true) => Some((*id, t!("quorum-comes").to_owned())),
@@ -104,7 +105,8 @@ fn picture(world: &World, now: &[ServerId], wanted: &[ServerId]) -> Imagined {
     }
 }
 
-/// Why the leader would say no to this now, such as that the change before is not committed.
+/// Returns the reason that the leader would refuse `action` now, for example because the previous
+/// change is not yet committed.
 fn refused(world: &World, action: &Action) -> Option<String> {
     let mut tried = world.clone();
     match &tried.act(tried.now(), action.clone()).kind {
@@ -125,7 +127,7 @@ fn told(step: &Step) -> StepView {
     }
 }
 
-/// So many may fail, within a sentence.
+/// Returns a mid-sentence phrase such as "any one may fail".
 fn may_fail(failures: usize) -> String {
     match failures {
         0 => t!("quorum-none-fails").to_owned(),
@@ -134,7 +136,7 @@ fn may_fail(failures: usize) -> String {
     }
 }
 
-/// What a step does, as a label.
+/// Returns the label that describes a step.
 fn does(step: &Step) -> String {
     let one = |who: &Selector| match who {
         Selector::Server(id) => servers(&[*id]),

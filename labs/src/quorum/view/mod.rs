@@ -1,5 +1,7 @@
-//! The laboratory of quorums, as it is shown: how many servers may fail, who shall decide,
-//! and whether less than a majority is enough.
+//! View model of the quorum lab.
+//!
+//! The lab answers four questions about the user's cluster: how many servers can fail, how to
+//! change the voters, which server should be leader, and whether given quorum sizes are safe.
 
 mod cache;
 mod downtime;
@@ -22,37 +24,37 @@ use crate::t;
 use raftworks_view::command::Command;
 use raftworks_view::picture::Imagined;
 
-/// What the laboratory says of a cluster.
+/// The quorum lab's answer to one question about a cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LabView {
-    /// What was asked.
+    /// The question being answered.
     pub question: &'static str,
-    /// The answer.
+    /// The answer, in one sentence.
     pub headline: String,
-    /// What that means, or what can be done here.
+    /// An explanation of the answer, or a hint about what to try next.
     pub more: String,
-    /// The cluster as it would be.
+    /// The hypothetical state to draw over the cluster view.
     pub picture: Imagined,
-    /// How many vote.
+    /// Number of voters in the current configuration.
     pub voters: usize,
-    /// What stands below.
+    /// Supporting data shown below the answer.
     pub facts: Facts,
-    /// What can be done with the answer.
+    /// The primary button, if there is one.
     pub main: Option<Button>,
-    /// Why that cannot be done yet.
+    /// The reason that the primary button is disabled, if it is.
     pub waits: Option<String>,
-    /// What else can be done.
+    /// Secondary buttons.
     pub others: Vec<Button>,
 }
 
-/// Something that can be done with an answer.
+/// A button shown with an answer in the quorum lab.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Button {
-    /// For tests.
+    /// Language-independent identifier, used by tests.
     pub name: &'static str,
-    /// What it is called.
+    /// The localized label.
     pub label: String,
-    /// What it does.
+    /// The command to run when the button is pressed.
     pub command: Command,
 }
 
@@ -67,37 +69,37 @@ impl Button {
     }
 }
 
-/// What stands below an answer.
+/// Supporting data shown below an answer.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub enum Facts {
-    /// How long clusters of several sizes are out of service.
+    /// Annual downtime for several cluster sizes.
     #[default]
     Outages,
-    /// The way to other members.
+    /// The plan for a membership change.
     Steps {
-        /// The two ways there are, and which one is shown.
+        /// One button for each change strategy, and whether that strategy is selected.
         ways: Vec<(Button, bool)>,
-        /// Its steps.
+        /// The steps of the selected plan.
         steps: Vec<StepView>,
     },
-    /// How many elect, and how many commit.
+    /// The election and commit quorum sizes.
     Sizes(Quorums),
-    /// All is said in the picture.
+    /// Nothing beyond the cluster view.
     Nothing,
 }
 
-/// A step on the way to other members.
+/// One step of a membership change plan, as localized text.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StepView {
-    /// What is done.
+    /// Description of the change.
     pub does: String,
-    /// How many may fail then.
+    /// The fault tolerance after the step.
     pub tolerates: String,
-    /// What speaks against staying there.
+    /// A caveat about the resulting configuration, if there is one.
     pub warning: Option<&'static str>,
 }
 
-/// The answer to what is asked.
+/// Builds the view that answers `question` for the cluster in `world`.
 pub fn lab(world: &World, asked: &Asked, known: &Known) -> LabView {
     let Some(configuration) = raftworks_view::settings::governing(world) else {
         return LabView {
@@ -120,7 +122,8 @@ pub fn lab(world: &World, asked: &Asked, known: &Known) -> LabView {
     }
 }
 
-/// Marks two quorums that share no server, and leads to a run in which that does harm.
+/// Highlights two disjoint quorums in `view`, and adds a button that demonstrates the resulting
+/// violation.
 fn risk(mut view: LabView, apart: &Apart) -> LabView {
     let [first, second] = apart.quorums.each_ref().map(|ids| words::servers(ids));
     let (headline, more) = match apart.risk {

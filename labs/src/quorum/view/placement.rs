@@ -1,4 +1,4 @@
-//! Who should lead? With each server that could, a write takes another time.
+//! Leader placement view: shows the estimated commit latency for each possible leader.
 
 use crate::quorum::placement::leaders;
 use raftworks_sim::{Action, Configuration, Selector, ServerId, World};
@@ -11,10 +11,10 @@ use raftworks_view::i18n::span;
 use raftworks_view::picture::Imagined;
 use raftworks_view::words::situations::capital;
 
-/// A leader that is slower by less than this part is not worth a handover.
+/// Minimum relative reduction in latency that justifies a leadership transfer.
 const WORTH: f64 = 0.1;
 
-/// How soon a write is committed, with each of them.
+/// Builds the view that labels each server with its commit latency and recommends a leader.
 pub(super) fn view(world: &World, configuration: &Configuration) -> LabView {
     let all = leaders(world, configuration);
     let view = LabView {

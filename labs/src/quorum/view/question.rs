@@ -1,4 +1,4 @@
-//! What is asked in the laboratory of quorums, and what the reader imagines.
+//! Questions that the user can ask in the quorum lab, and the command palette entries for the labs.
 
 use crate::quorum::plan::Way;
 use raftworks_sim::{Members, Quorums, ServerId, World};
@@ -11,21 +11,21 @@ use raftworks_view::command::{Command, Kind, Offer};
 use raftworks_view::page::{Change, Room, toggle};
 use raftworks_view::settings::governing;
 
-/// A question about the reader's cluster, with what they take to be so.
+/// A question about the user's cluster, with its hypothetical inputs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Asked {
-    /// How many may fail?
+    /// How many more servers can fail, given these hypothetical faults?
     Failures(Turned),
-    /// How do these become the voters?
+    /// Which steps lead to a different set of voters?
     Members {
-        /// Who shall vote.
+        /// The target voters.
         wanted: Vec<ServerId>,
-        /// One at a time, or all at once.
+        /// The method used to change the membership.
         way: Way,
     },
-    /// With whom are writes the fastest?
+    /// Which leader gives the lowest commit latency?
     Leader,
-    /// Are so many enough?
+    /// Are these election and commit quorum sizes safe?
     Sizes(Quorums),
 }
 
@@ -35,20 +35,22 @@ impl Default for Asked {
     }
 }
 
-/// What is taken to be the other way round.
+/// Hypothetical changes to the state of the cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Turned {
-    /// Servers: off where they run, and running where they are down.
+    /// Servers whose state is inverted: running ones are assumed to be down, and vice versa.
     pub servers: Vec<ServerId>,
-    /// Directions of links: cut where they are open.
+    /// Directed links whose state is inverted: working ones are assumed to be cut, and vice versa.
     pub links: Vec<(ServerId, ServerId)>,
-    /// Whether a majority of the servers that run is taken to be enough.
+    /// Whether to count majorities among the running servers only, which is unsafe.
     pub recounts: bool,
 }
 
 impl Asked {
-    /// The reader pressed something in the picture. A link is cut both ways, then one way,
-    /// then the other, and is open again.
+    /// Updates the question after a click in the cluster view.
+    ///
+    /// A server is toggled. A link cycles through four states: cut in both directions, in one, in
+    /// the other, and intact.
     pub(crate) fn tap(&mut self, selection: Selection) {
         match (self, selection) {
             (Asked::Failures(turned), Selection::Server(id)) => toggle(&mut turned.servers, id),
@@ -70,7 +72,8 @@ impl Asked {
     }
 }
 
-/// The questions of the laboratories, for this cluster.
+/// Returns the command palette entries that open each lab or ask a quorum question about this
+/// cluster.
 pub fn questions(world: &World) -> Vec<Offer> {
     let offer = |name: &str, also, change| Offer {
         name: name.to_owned(),
@@ -115,7 +118,7 @@ pub fn questions(world: &World) -> Vec<Offer> {
     all
 }
 
-/// One less than a majority.
+/// Returns quorum sizes that are one less than a majority, but at least 1.
 fn tempting(members: &Members) -> Quorums {
     let less = (members.voters().len() / 2).max(1);
     Quorums {

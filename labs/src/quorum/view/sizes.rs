@@ -1,4 +1,4 @@
-//! Is less than a majority enough?
+//! Quorum size view: shows whether given election and commit quorum sizes are safe.
 
 use crate::quorum::overlap::too_small;
 use crate::quorum::tolerance::Quorums;
@@ -9,7 +9,8 @@ use crate::quorum::words;
 use crate::t;
 use raftworks_view::command::Command;
 
-/// What comes of it when so many elect, and so many commit.
+/// Builds the view for `sizes`: two disjoint quorums if the sizes are unsafe, and otherwise their
+/// fault tolerance.
 pub(super) fn view(configuration: &Configuration, sizes: Sizes) -> LabView {
     let voters = configuration.voters();
     let sizes = Sizes {

@@ -1,4 +1,4 @@
-//! What the laboratory of quorums answers, and what its buttons do to the cluster.
+//! Tests of the quorum lab's answers and of the actions behind its buttons.
 
 use super::*;
 use crate::run_of;
@@ -22,7 +22,7 @@ fn without(text: &str, servers: &[u64]) -> LabView {
     asked(&run_of(text, 2_000_000), &Asked::Failures(turned))
 }
 
-/// What a button does to the cluster.
+/// Returns the actions that `button` applies to the cluster.
 fn actions(button: &Button) -> &[Action] {
     match &button.command {
         Command::Act(actions) => actions,
@@ -80,7 +80,7 @@ fn links_are_cut_in_thought_one_way_too() {
         }
         asked(&run, &imagined)
     };
-    // Nobody hears the leader any more, whichever way its links are cut.
+    // A cut in either direction stops the leader from exchanging messages with its followers.
     for times in 1..=3 {
         let view = tapped(times, [(leader, a), (leader, b)]);
         assert_eq!(
@@ -90,7 +90,7 @@ fn links_are_cut_in_thought_one_way_too() {
         assert!(view.more.starts_with("Only servers"), "{}", view.more);
     }
     assert_eq!(tapped(4, [(leader, a), (leader, b)]).picture.links, []);
-    // Both of the others reach the leader, and only it reaches both.
+    // Cut only the link between the two followers. Clicking it twice leaves one direction cut.
     let view = tapped(1, [(a, b), (a, b)]);
     assert_eq!(view.picture.links.len(), 1);
 }

@@ -1,6 +1,9 @@
-//! Each replica keeps the latest deltas, and sends every other one those that it has not
-//! acknowledged. Whoever is too far behind gets the whole value (Almeida, Shoker and Baquero
-//! 2018, algorithm 2). Only what was new is passed on, and never back (Enes et al. 2019).
+//! Delta-state synchronization (Almeida, Shoker and Baquero 2018, Algorithm 2).
+//!
+//! Each replica buffers its most recent deltas and sends a peer those that the peer has not
+//! acknowledged. A peer that is too far behind receives the full state instead. A replica forwards
+//! only the parts of a delta that were new to it, and never to the peer that sent them (Enes et al.
+//! 2019).
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -9,21 +12,23 @@ use serde::Serialize;
 
 use super::{Merge, Protocol, join};
 
-/// Keeps at most `MOST` deltas: to put more of them together takes longer than to tell everything.
+/// Delta-state protocol that buffers at most `MAX_DELTAS` deltas. Joining many more would be slower
+/// than sending the full state.
 #[derive(Default)]
 pub struct Deltas<S, const MOST: usize = 30> {
-    /// How many deltas there were so far.
+    /// Total number of deltas recorded, which is also the sequence number of the latest one.
     count: u64,
-    /// The latest of them, and where each came from.
+    /// The most recent deltas, each with the replica that it came from.
     latest: VecDeque<(ServerId, S)>,
-    /// How many of them each other replica has.
+    /// Highest sequence number that each peer has acknowledged.
     acknowledged: BTreeMap<ServerId, u64>,
 }
 
-/// Without deltas, whoever lacks anything gets the whole value.
+/// Full-state protocol: with no delta buffer, a peer that is missing anything receives the whole
+/// state.
 pub type States<S> = Deltas<S, 0>;
 
-/// What there is to merge, up to which delta; or that it has arrived.
+/// A delta with the highest sequence number that it covers, or an acknowledgement of that number.
 #[derive(Serialize)]
 pub enum Message<S> {
     Delta(S, u64),

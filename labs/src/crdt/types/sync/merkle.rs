@@ -1,6 +1,8 @@
-//! Two replicas compare a hash of all that they have. Where it differs, they compare hashes of
-//! ever smaller ranges, and exchange what is in the smallest (after Auvolat and Taïani 2019).
-//! Nobody has to remember what the others have.
+//! Anti-entropy with Merkle trees (after Auvolat and Taïani 2019).
+//!
+//! Two replicas compare the hashes of their whole states. If these differ, they recurse into
+//! smaller ranges, and finally exchange the contents of the leaves that differ. No per-peer state
+//! is needed.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -11,14 +13,16 @@ use sha2::{Digest, Sha256};
 
 use super::{Merge, Protocol, join};
 
-/// So few parts are sent, and not compared any further.
+/// Maximum number of parts in a leaf. A differing node of this size is sent instead of being split
+/// further.
 const LEAF_PARTS: usize = 4;
 
-/// It keeps nothing.
+/// Stateless protocol that finds differences by comparing Merkle tree hashes.
 #[derive(Default)]
 pub struct Merkle;
 
-/// The parts whose hashes begin with the bits that follow the first 1 of this number.
+/// A tree node, encoded as a 1 bit followed by a hash prefix. It covers the parts whose hashes
+/// start with that prefix.
 #[derive(Clone, Copy, Serialize)]
 struct Node(u64);
 
@@ -35,7 +39,8 @@ impl Node {
     }
 }
 
-/// Hashes to compare, ranges to send, and what was in those of the sender.
+/// One round of the comparison: node hashes to compare, leaves that the sender requests, and parts
+/// that the receiver may be missing.
 #[derive(Default, Serialize)]
 pub struct Message<S> {
     hashes: Vec<(Node, u64)>,
@@ -43,7 +48,7 @@ pub struct Message<S> {
     delta: Option<S>,
 }
 
-/// The parts of a value, by their hashes.
+/// The join decomposition of a state, keyed by the hash of each part.
 struct Tree<S>(BTreeMap<u64, S>);
 
 impl<S: Merge + Serialize> Tree<S> {

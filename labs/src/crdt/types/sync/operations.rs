@@ -1,6 +1,8 @@
-//! Causal broadcast: each replica sends its own operations to all others until they have them.
-//! One that arrives before what its author had seen waits for that (Baquero, Almeida and Shoker
-//! 2014). Nobody passes on those of others.
+//! Operation-based synchronization over causal broadcast (Baquero, Almeida and Shoker 2014).
+//!
+//! Each replica resends its own operations to every peer until they are acknowledged, and never
+//! relays those of other replicas. An operation that arrives before its causal dependencies is
+//! buffered until they have been applied.
 
 use std::collections::BTreeMap;
 
@@ -9,28 +11,29 @@ use serde::Serialize;
 
 use super::{Merge, Protocol};
 
-/// A vector clock: how many operations of each replica took effect.
+/// Number of operations applied from each replica.
 type Clock = BTreeMap<ServerId, usize>;
 
-/// All of this is on the disk.
+/// Causal broadcast protocol. All of its state is treated as durable and survives a restart.
 #[derive(Default)]
 pub struct Operations<S> {
     clock: Clock,
     own: Vec<Operation<S>>,
-    /// How many of its own each other replica has.
+    /// Number of this replica's operations that each peer has acknowledged.
     acknowledged: Clock,
-    /// What came too early, by its author and number.
+    /// Operations waiting for their dependencies, keyed by origin and sequence number.
     early: BTreeMap<(ServerId, usize), Operation<S>>,
 }
 
-/// A change, and what its author had seen before.
+/// An update and the vector clock of its origin just before the update.
 #[derive(Clone, Serialize)]
 pub struct Operation<S> {
     after: Clock,
     effect: S,
 }
 
-/// The sender's operations, in order; or how many of the receiver's have arrived.
+/// The sender's unacknowledged operations in order, or the number of the receiver's operations that
+/// have arrived.
 #[derive(Serialize)]
 pub enum Message<S> {
     Operations(Vec<Operation<S>>),
@@ -42,7 +45,8 @@ fn count(clock: &Clock, replica: ServerId) -> usize {
 }
 
 impl<S> Operations<S> {
-    /// Takes one out that has nothing to wait for.
+    /// Removes a buffered operation whose dependencies have been applied, advances the clock and
+    /// returns the operation's effect.
     fn next_ready(&mut self) -> Option<S> {
         let is_ready =
             |it: &Operation<S>| it.after.iter().all(|(of, n)| *n <= count(&self.clock, *of));
